@@ -4,7 +4,6 @@ import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.RoutingCheck;
 import io.omnipaxos.spring.node.AdvertisedUrls;
-import io.omnipaxos.spring.validation.PeerAddressChecks;
 import java.util.Optional;
 
 /**
@@ -25,25 +24,8 @@ final class AdvertisedUrlCheck implements RoutingCheck {
 
     @Override
     public Optional<StartupFault> fault(String method) {
-        if (!settings.properties().enabled()) {
-            return Optional.empty();
-        }
-        if (settings.isDatabaseMode() && urls.of(settings.pid()) == null) {
-            return Optional.of(
-                    new StartupFault(
-                            "@LeaderOnly method " + method
-                                    + " sends clients to the leader, but replicas in database mode have no known URL",
-                            "Set omnipaxos.advertised-url to the base URL of this replica, for example http://${POD_IP}:8080."));
-        }
-        boolean hasPeers = PeerAddressChecks.hasPeers(connectionDetails);
-        boolean peersTellNothing = settings.properties().transport().port() != null;
-        return hasPeers && peersTellNothing && urls.of(settings.pid()) == null
-                ? Optional.of(new StartupFault(
-                        "@LeaderOnly method " + method
-                                + " sends clients to the leader, but the URL at which they reach this node is"
-                                + " unknown: with omnipaxos.transport.port the URLs of peers name that port",
-                        "Set omnipaxos.advertised-url on every node to the base URL at which clients reach it, with its"
-                                + " context path."))
+        return settings.properties().enabled() && urls.of(settings.pid()) == null
+                ? settings.mode().missingUrlFault(method, connectionDetails)
                 : Optional.empty();
     }
 }

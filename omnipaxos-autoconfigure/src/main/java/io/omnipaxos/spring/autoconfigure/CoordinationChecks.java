@@ -21,8 +21,8 @@ record CoordinationChecks(DerivedSettings settings, Errors errors) {
     }
 
     private void checkSession() {
-        Duration duration = settings.properties().session().duration();
-        if (duration == null || settings.isDatabaseMode()) {
+        Duration duration = settings.mode().sessionDuration();
+        if (duration == null) {
             return;
         }
         Duration least = settings.electionTimeout();

@@ -1,13 +1,10 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Placement;
 import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.node.NodeSettings;
-import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Limits;
 import io.omnipaxos.spring.binding.PodName;
 import io.omnipaxos.spring.binding.PropertyText;
@@ -16,14 +13,12 @@ import io.omnipaxos.spring.state.MapLimits;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
@@ -33,17 +28,13 @@ import org.springframework.util.unit.DataSize;
 final class DerivedSettings {
 
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration DATABASE_LEASE = Duration.ofSeconds(5);
-    private static final int DATABASE_TICKS_PER_LEASE = 50;
 
     /** The frame of a map's command. */
     private static final int COMMAND_OVERHEAD_BYTES = 128;
 
     private final OmniPaxosProperties properties;
     private final String hostName;
-
-    /** Identical replicas have no configured pid. This one only names the replica in logs, responses and transfers. */
-    private final long randomPid;
+    private final ModeSettings mode;
 
     /** Asks for the name of this host only if it counts: where names are looked up in the network, that takes its time. */
     DerivedSettings(OmniPaxosProperties properties) {
@@ -53,11 +44,11 @@ final class DerivedSettings {
     DerivedSettings(OmniPaxosProperties properties, String hostName) {
         this.properties = properties;
         this.hostName = hostName;
-        this.randomPid = isDatabaseMode() ? new SecureRandom().nextLong(100_000_000, 1_000_000_000) : 0;
+        this.mode = ModeSettings.of(properties, hostName);
     }
 
-    boolean isDatabaseMode() {
-        return properties.enabled() && properties.mode() == OmniPaxosProperties.Mode.DATABASE;
+    ModeSettings mode() {
+        return mode;
     }
 
     OmniPaxosProperties properties() {
@@ -68,15 +59,8 @@ final class DerivedSettings {
         return hostName;
     }
 
-    /** A node without pid and peers is a cluster of its own. */
     long pid() {
-        if (isDatabaseMode()) {
-            return randomPid;
-        }
-        if (properties.pidFromHostname()) {
-            return PodName.pid(hostName).orElse(1);
-        }
-        return Objects.requireNonNullElse(properties.pid(), 1L);
+        return mode.pid();
     }
 
     /** The URLs of all members that are named, this node's as well if it is. One without a URL is none. */
@@ -107,15 +91,11 @@ final class DerivedSettings {
     }
 
     Duration electionTimeout() {
-        if (isDatabaseMode()) {
-            return Objects.requireNonNullElse(properties.lease().duration(), DATABASE_LEASE);
-        }
-        return properties.tickInterval().multipliedBy(properties.electionTickTimeout());
+        return mode.electionTimeout();
     }
 
-    /** How long a successor needs after a handover: an election, or one poll of the database. */
     Duration takeoverTime(NodeSettings node) {
-        return isDatabaseMode() ? node.leaseDuration().dividedBy(10) : node.electionTimeout();
+        return mode.takeoverTime(node);
     }
 
     Duration leaseDuration() {
@@ -145,18 +125,6 @@ final class DerivedSettings {
         return properties.participate() ? properties.leaderPriority() : Integer.MIN_VALUE;
     }
 
-    int readQuorum(int nodes) {
-        return quorum(properties.flexibleQuorum().readQuorumSize(), nodes);
-    }
-
-    int writeQuorum(int nodes) {
-        return quorum(properties.flexibleQuorum().writeQuorumSize(), nodes);
-    }
-
-    private static int quorum(@Nullable Integer size, int nodes) {
-        return size == null ? Quorums.majority(nodes).read() : size;
-    }
-
     Path storageDirectory() {
         return StorageDirectory.of(
                 properties.storage().directory(), Path.of("omnipaxos", properties.clusterId(), String.valueOf(pid())));
@@ -181,7 +149,7 @@ final class DerivedSettings {
         OmniPaxosProperties.Locks locks = properties.locks();
         Placement here = new Placement(Set.of(pid()), Set.of());
         return new CoordinationSettings(
-                isDatabaseMode() ? null : properties.session().duration(),
+                mode.sessionDuration(),
                 names.rebalanceInterval(),
                 locks.maxKeyLength(),
                 names.maxNames(),
@@ -191,8 +159,7 @@ final class DerivedSettings {
     }
 
     Duration leaderlessAfter() {
-        return Objects.requireNonNullElseGet(
-                properties.health().leaderlessAfter(), () -> electionTimeout().multipliedBy(isDatabaseMode() ? 3 : 10));
+        return Objects.requireNonNullElseGet(properties.health().leaderlessAfter(), mode::leaderlessAfter);
     }
 
     /** An eighth of a message: the leader sends an entry at half of it, and a replace carries two values. */
@@ -247,46 +214,12 @@ final class DerivedSettings {
         if (own != null) {
             return URI.create(own);
         }
-        return isDatabaseMode() || properties.transport().port() == null ? peerUrl : null;
+        return mode.sharesUrlsWithClients() ? peerUrl : null;
     }
 
-    /**
-     * Of a node with these peers.
-     *
-     * @param joins whether a cluster takes it in: then the configuration is none that it may start in, as the members tell
-     *     it theirs
-     * @throws OmniPaxosStartupException if the quorums do not fit the number of nodes
-     */
+    /** Adds the settings of both modes to {@link ModeSettings#nodeSettings}. */
     NodeSettings nodeSettings(Set<Long> peers, boolean joins) {
-        if (isDatabaseMode()) {
-            Duration tick =
-                    leaseDuration().plusNanos(DATABASE_TICKS_PER_LEASE - 1).dividedBy(DATABASE_TICKS_PER_LEASE);
-            return commonSettings(ClusterConfiguration.majority(1, List.of(pid())))
-                    .ticks(tick, DATABASE_TICKS_PER_LEASE, 1)
-                    .build();
-        }
-        Set<Long> nodes = new TreeSet<>(peers);
-        nodes.add(pid());
-        if (!joins) {
-            QuorumChecks.fault(this, nodes.size()).ifPresent(fault -> {
-                throw new OmniPaxosStartupException(List.of(fault.atStartup()));
-            });
-        }
-        Quorums quorums = joins
-                ? Quorums.majority(nodes.size())
-                : new Quorums(nodes.size(), readQuorum(nodes.size()), writeQuorum(nodes.size()));
-        ClusterConfiguration configuration = new ClusterConfiguration(
-                properties.configurationId(), nodes.stream().toList(), quorums);
-        return commonSettings(configuration)
-                .ticks(
-                        properties.tickInterval(),
-                        properties.electionTickTimeout(),
-                        properties.resendMessageTickTimeout())
-                .build();
-    }
-
-    private NodeSettings.Builder commonSettings(ClusterConfiguration configuration) {
-        return NodeSettings.defaults(properties.clusterId(), pid(), configuration).toBuilder()
+        return mode.nodeSettings(peers, joins)
                 .priority(leaderPriority())
                 .bootstrap(bootstrap())
                 .lease(leaseDuration(), maxClockDrift())
@@ -298,6 +231,7 @@ final class DerivedSettings {
                 .snapshots(
                         properties.storage().snapshotAfterEntries(),
                         properties.storage().snapshotAfterSize().toBytes())
-                .interruptsOnLoss(properties.lease().interruptOnLoss());
+                .interruptsOnLoss(properties.lease().interruptOnLoss())
+                .build();
     }
 }

@@ -80,8 +80,7 @@ public final class OmniPaxosBoot3HealthAutoConfiguration {
             super(
                     node,
                     settings.leaderlessAfter(),
-                    settings.isDatabaseMode()
-                            || Boolean.TRUE.equals(settings.properties().singleNode()),
+                    settings.mode().expectsSingleMember(),
                     coordinator.getIfAvailable());
         }
     }

@@ -34,9 +34,7 @@ public final class OmniPaxosHealthAutoConfiguration {
                 omniPaxosNode::joining,
                 omniPaxosNode::failure,
                 omniPaxosDerivedSettings.leaderlessAfter(),
-                omniPaxosDerivedSettings.isDatabaseMode()
-                        || Boolean.TRUE.equals(
-                                omniPaxosDerivedSettings.properties().singleNode()),
+                omniPaxosDerivedSettings.mode().expectsSingleMember(),
                 omniPaxosCoordinator.getIfAvailable());
     }
 

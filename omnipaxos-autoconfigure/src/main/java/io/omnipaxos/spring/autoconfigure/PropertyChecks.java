@@ -5,15 +5,12 @@ import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Limits;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.RedisStorage;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Transport;
-import io.omnipaxos.spring.binding.PodName;
 import io.omnipaxos.spring.binding.PropertyText;
 import io.omnipaxos.spring.binding.StorageDirectory;
 import io.omnipaxos.spring.transport.BaseUrl;
 import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 import org.springframework.validation.Errors;
 
@@ -22,7 +19,6 @@ final class PropertyChecks {
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[a-z0-9-]{1,63}");
     private static final Pattern KEY_PREFIX = Pattern.compile("[a-zA-Z0-9._:-]{1,100}");
-    private static final Pattern TABLE_PREFIX = Pattern.compile("([A-Za-z_]\\w{0,62}\\.)?[A-Za-z_]\\w{0,49}");
     private static final Pattern TRANSPORT_PATH = Pattern.compile("(/[A-Za-z0-9._~-]+)+");
 
     private final DerivedSettings settings;
@@ -36,13 +32,7 @@ final class PropertyChecks {
     }
 
     void run() {
-        if (settings.isDatabaseMode()) {
-            checkTablePrefix();
-        } else {
-            checkPid();
-            checkPeers();
-            checkJoin();
-        }
+        settings.mode().check(settings, errors);
         checkCluster();
         checkTransport();
         checkRouting();
@@ -52,16 +42,7 @@ final class PropertyChecks {
         checkStepAside();
         checkMapLimits();
         checkGracePeriod();
-        new TimingChecks(settings, errors).run();
         new CoordinationChecks(settings, errors).run();
-        if (!settings.isDatabaseMode()
-                && properties.join() == null
-                && !settings.peers().isEmpty()) {
-            // Others than these properties may name the peers; a cluster that takes this node in has quorums of its
-            // own.
-            QuorumChecks.fault(settings, settings.peers().size() + 1)
-                    .ifPresent(fault -> reject("flexibleQuorum." + fault.property(), fault.reason()));
-        }
     }
 
     private void checkGracePeriod() {
@@ -70,99 +51,6 @@ final class PropertyChecks {
             reject(
                     "scheduling.gracePeriod",
                     "must be between 0s and 7d; write for example 1m, and use @LeaderOnly(catchUp = true) for older times");
-        }
-    }
-
-    private void checkTablePrefix() {
-        if (!TABLE_PREFIX.matcher(properties.database().tablePrefix()).matches()) {
-            reject(
-                    "database.tablePrefix",
-                    "must be an unquoted SQL name of up to 50 characters, optionally after a schema; write for example omnipaxos_ or jobs.omnipaxos_");
-        }
-    }
-
-    private void checkPid() {
-        Long pid = properties.pid();
-        if (properties.pidFromHostname()) {
-            if (pid != null) {
-                reject("pid", "cannot be combined with omnipaxos.pid-from-hostname; remove one of the two");
-            }
-            if (PodName.pid(settings.hostName()).isEmpty()) {
-                reject(
-                        "pidFromHostname",
-                        "needs a host name that ends in an ordinal, as app-0 does, but this host is '"
-                                + settings.hostName() + "'; set omnipaxos.pid instead");
-            }
-        } else if (pid == null && !settings.members().isEmpty()) {
-            reject(
-                    "pid",
-                    "is missing, but there are peers; set omnipaxos.pid to a positive number unique to this node");
-        } else if (pid == null && properties.join() != null) {
-            reject(
-                    "pid",
-                    "is missing, but this node joins a cluster; set omnipaxos.pid to a positive number that no member"
-                            + " has");
-        } else if (pid != null && pid < 1) {
-            reject("pid", "must be positive; write 1 or more");
-        }
-    }
-
-    private void checkPeers() {
-        Map<String, String> peers = properties.peers();
-        if (peers.containsKey("0") && peers.containsKey("1")) {
-            reject(
-                    "peers",
-                    "is numbered from 0, as a list is, but each URL needs the pid of its node, from 1: write"
-                            + " omnipaxos.peers.1, omnipaxos.peers.2 and so on, in YAML the pid and a colon before each"
-                            + " URL");
-            return;
-        }
-        if (!settings.hasOnlyEmptyPeers()) {
-            peers.forEach(this::checkPeer);
-        } else if (settings.pid() > 1 && properties.join() == null) {
-            reject(
-                    "peers",
-                    "has no URL of any other node, so this node and each of the others would form a separate"
-                            + " cluster; write the URLs, or for a single node omnipaxos.pid=1");
-        }
-    }
-
-    private void checkPeer(String key, @Nullable String url) {
-        String field = "peers[" + key + "]";
-        if (!PropertyText.isPid(key)) {
-            reject(field, "must be named by the pid of the peer, a positive number, as in omnipaxos.peers.2");
-        } else if (key.startsWith("0") && properties.peers().containsKey(key.replaceFirst("^0+", ""))) {
-            String other = key.replaceFirst("^0+", "");
-            reject(field, "is the same pid as omnipaxos.peers." + other + "; remove one of the two");
-        }
-        if (!StringUtils.hasText(url)) {
-            if (!PropertyText.isPid(key) || Long.parseLong(key) != settings.pid()) {
-                reject(
-                        field,
-                        "is empty, while other nodes have a URL; write that of this node too, or remove its entry");
-            }
-            return;
-        }
-        String fault = BaseUrl.fault(url);
-        if (fault != null) {
-            reject(field, fault);
-        }
-    }
-
-    private void checkJoin() {
-        String join = properties.join();
-        if (join == null) {
-            return;
-        }
-        String fault = BaseUrl.fault(join);
-        if (fault != null) {
-            reject("join", fault);
-        }
-        if (!settings.peers().isEmpty()) {
-            reject(
-                    "join",
-                    "cannot be combined with omnipaxos.peers; write omnipaxos.peers on the first nodes of a new"
-                            + " cluster, and omnipaxos.join alone on a node that joins a running cluster");
         }
     }
 
@@ -194,9 +82,6 @@ final class PropertyChecks {
         Integer port = transport.port();
         if (port != null && (port < 0 || port > 65535)) {
             reject("transport.port", "must be a port, from 1 to 65535, or 0 for any free port");
-        }
-        if (!settings.isDatabaseMode()) {
-            new SecurityChecks(settings, errors).run();
         }
     }
 

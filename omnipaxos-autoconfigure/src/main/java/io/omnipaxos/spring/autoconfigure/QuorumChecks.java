@@ -1,7 +1,12 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.FlexibleQuorum;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Every two quorums must meet. */
 final class QuorumChecks {
@@ -25,14 +30,26 @@ final class QuorumChecks {
         }
     }
 
+    /** @throws OmniPaxosStartupException if the sizes do not fit the number of nodes */
+    static Quorums require(FlexibleQuorum sizes, int nodes) {
+        fault(sizes, nodes).ifPresent(fault -> {
+            throw new OmniPaxosStartupException(List.of(fault.atStartup()));
+        });
+        return new Quorums(
+                nodes, orMajority(sizes.readQuorumSize(), nodes), orMajority(sizes.writeQuorumSize(), nodes));
+    }
+
+    private static int orMajority(@Nullable Integer size, int nodes) {
+        return size == null ? Quorums.majority(nodes).read() : size;
+    }
+
     /** The first fault, if these sizes do not fit so many nodes. */
-    static Optional<Fault> fault(DerivedSettings settings, int nodes) {
-        OmniPaxosProperties.FlexibleQuorum sizes = settings.properties().flexibleQuorum();
+    static Optional<Fault> fault(FlexibleQuorum sizes, int nodes) {
         if (sizes.readQuorumSize() == null && sizes.writeQuorumSize() == null) {
             return Optional.empty();
         }
-        int read = settings.readQuorum(nodes);
-        int write = settings.writeQuorum(nodes);
+        int read = orMajority(sizes.readQuorumSize(), nodes);
+        int write = orMajority(sizes.writeQuorumSize(), nodes);
         int least = nodes == 1 ? 1 : 2;
         String range = "must be from " + least + " to the number of nodes, " + nodes;
         if (read > nodes || read < least) {

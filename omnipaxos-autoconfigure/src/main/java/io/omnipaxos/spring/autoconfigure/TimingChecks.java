@@ -19,11 +19,7 @@ final class TimingChecks {
         this.errors = errors;
     }
 
-    void run() {
-        if (settings.isDatabaseMode()) {
-            checkDatabaseLease();
-            return;
-        }
+    void checkEmbedded() {
         boolean hasTicks = checkTicks();
         boolean hasDrift = checkDrift();
         Duration lease = properties.lease().duration();
@@ -34,7 +30,7 @@ final class TimingChecks {
         }
     }
 
-    private void checkDatabaseLease() {
+    void checkDatabase() {
         Duration lease = settings.leaseDuration();
         if (lease.compareTo(Duration.ofMillis(500)) < 0 || lease.compareTo(Duration.ofHours(1)) > 0) {
             reject("lease.duration", "must be from 500ms to 1h in database mode; leave it out for 5s");

@@ -1,0 +1,96 @@
+package io.omnipaxos.spring.autoconfigure;
+
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.node.NodeSettings;
+import io.omnipaxos.spring.OmniPaxosConnectionDetails;
+import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.binding.PodName;
+import io.omnipaxos.spring.validation.PeerAddressChecks;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.springframework.validation.Errors;
+
+/** The settings of a node that replicates the log among its peers. */
+record EmbeddedSettings(OmniPaxosProperties properties, String hostName) implements ModeSettings {
+
+    /** A node without a pid and peers is a cluster of its own. */
+    @Override
+    public long pid() {
+        if (properties.pidFromHostname()) {
+            return PodName.pid(hostName).orElse(1);
+        }
+        return Objects.requireNonNullElse(properties.pid(), 1L);
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return properties.tickInterval().multipliedBy(properties.electionTickTimeout());
+    }
+
+    @Override
+    public Duration takeoverTime(NodeSettings node) {
+        return node.electionTimeout();
+    }
+
+    @Override
+    public Duration leaderlessAfter() {
+        return electionTimeout().multipliedBy(10);
+    }
+
+    @Override
+    public @Nullable Duration sessionDuration() {
+        return properties.session().duration();
+    }
+
+    @Override
+    public boolean expectsSingleMember() {
+        return Boolean.TRUE.equals(properties.singleNode());
+    }
+
+    @Override
+    public boolean sharesUrlsWithClients() {
+        return properties.transport().port() == null;
+    }
+
+    /** Without peers, no other node sends clients to this one. */
+    @Override
+    public Optional<StartupFault> missingUrlFault(String method, OmniPaxosConnectionDetails connectionDetails) {
+        if (sharesUrlsWithClients() || !PeerAddressChecks.hasPeers(connectionDetails)) {
+            return Optional.empty();
+        }
+        return Optional.of(new StartupFault(
+                "@LeaderOnly method " + method
+                        + " sends clients to the leader, but the URL at which they reach this node is"
+                        + " unknown: with omnipaxos.transport.port the URLs of peers name that port",
+                "Set omnipaxos.advertised-url on every node to the base URL at which clients reach it, with its"
+                        + " context path."));
+    }
+
+    @Override
+    public NodeSettings.Builder nodeSettings(Set<Long> peers, boolean joins) {
+        Set<Long> nodes = new TreeSet<>(peers);
+        nodes.add(pid());
+        Quorums quorums = joins
+                ? Quorums.majority(nodes.size())
+                : QuorumChecks.require(properties.flexibleQuorum(), nodes.size());
+        var configuration = new ClusterConfiguration(properties.configurationId(), List.copyOf(nodes), quorums);
+        return NodeSettings.defaults(properties.clusterId(), pid(), configuration).toBuilder()
+                .ticks(
+                        properties.tickInterval(),
+                        properties.electionTickTimeout(),
+                        properties.resendMessageTickTimeout());
+    }
+
+    @Override
+    public void check(DerivedSettings settings, Errors errors) {
+        new PeerChecks(settings, errors).run();
+        new SecurityChecks(settings, errors).run();
+        new TimingChecks(settings, errors).checkEmbedded();
+    }
+}
