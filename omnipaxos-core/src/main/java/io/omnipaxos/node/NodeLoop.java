@@ -4,25 +4,15 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Effects;
-import io.omnipaxos.effect.WriteBatch;
-import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.log.Command;
-import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.message.Envelope;
-import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.replica.BootstrapRules;
 import io.omnipaxos.replica.Clearance;
 import io.omnipaxos.replica.Input;
-import io.omnipaxos.replica.Replica;
-import io.omnipaxos.replica.ReplicaSettings;
 import io.omnipaxos.storage.Storage;
 import io.omnipaxos.transport.Transport;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps the replica, on two threads that share one lock. The storage thread steps log traffic and then writes and syncs
+ * Schedules the {@linkplain ReplicaStepper steps} on two threads that share one lock. The storage thread steps log traffic and then writes and syncs
  * without the lock, so a command needs no thread switch to reach the disk. The loop thread steps ticks and heartbeats, also
  * during a write, so a slow disk costs no lease. "The loop" is whichever of them holds the lock.
  */
@@ -41,14 +31,8 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
 
     private final NodeSettings settings;
     private final Host host;
-    private final Storage storage;
-    private final Supplier<Replica> replicas;
-    private final NodeView view;
-
-    private final Inbox inbox = new Inbox();
-    /** Commands that wait until enough is decided; bounded by what may be pending. */
-    private final ConcurrentLinkedQueue<Command> proposals = new ConcurrentLinkedQueue<>();
-
+    private final ReplicaStepper stepper;
+    private final Inbox inbox;
     private final Worker loopThread;
     private final Worker storageThread;
 
@@ -59,20 +43,11 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
     /** Whether a task has changed the storage directly, and the storage thread has not continued yet. */
     private boolean exclusive;
 
-    private boolean persisted;
-    private boolean tickDue;
-    private boolean tickActionDue;
     private volatile boolean waitsToLead;
-    private Replica replica;
-    private @Nullable EffectRunner effects;
     /** When the replica is woken next, on the monotonic clock. */
     private long wakesAtNanos = Long.MAX_VALUE;
 
     private Future<?> nextWake = CompletableFuture.completedFuture(null);
-    private Supplier<@Nullable Input> applied = () -> null;
-    private Runnable everyTick = () -> {};
-    private Predicate<Command> proposing = command -> true;
-    private Predicate<Envelope> passes = envelope -> true;
 
     /**
      * @param storage open; its boot counter is raised here, durably
@@ -94,71 +69,38 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
         this.storageThread = new Worker(writer, this::stepAndWrite);
         this.settings = settings;
         this.host = host;
-        this.storage = storage;
-        this.view = view;
-        storage.write(WriteBatch.bootCounter(storage.state().bootCounter() + 1));
-        this.replicas = () -> replica(settings, bootstrap, storage, elections, host.now());
-        this.replica = replicas.get();
-        publishStatus();
+        this.stepper = new ReplicaStepper(settings, host, storage, elections, bootstrap, view);
+        this.inbox = stepper.inbox();
     }
 
     /** Continues with what a restore or recovery has written to the storage. The loop's. */
     void reload() {
-        replica = replicas.get();
-        publishStatus();
+        stepper.reload();
     }
 
     /** The loop's. */
     Clearance clearance() {
-        return replica.clearance();
+        return stepper.replica().clearance();
     }
 
     /** Returns the origin for outgoing messages. Called on the loop's thread. */
     long origin() {
-        return replica.origin();
+        return stepper.replica().origin();
     }
 
     /** Sets, before the start, a filter for the messages of this node's own cluster. It runs on the loop's thread. */
     void filterMessages(Predicate<Envelope> filter) {
-        passes = filter;
-    }
-
-    /** A replica of a node with these settings that goes on with what is stored. */
-    static Replica replica(
-            NodeSettings settings, BootstrapRules bootstrap, Storage storage, Elections elections, ClockReading now) {
-        long boot = boot(storage);
-        ReplicaSettings replicaSettings = new ReplicaSettings(
-                settings.clusterId(),
-                settings.pid(),
-                boot,
-                settings.configuration(),
-                settings.electionTicks(),
-                settings.resendTicks(),
-                settings.heartbeatTicks(),
-                new LeaseTerms(settings.leaseDuration().toNanos(), settings.maxClockDrift()),
-                MessageLimits.batchBytes(settings.maxMessageBytes()));
-        return new Replica(
-                replicaSettings,
-                bootstrap,
-                storage.state(),
-                storage.identity(),
-                storage,
-                elections.of(settings, boot),
-                now);
-    }
-
-    private static long boot(Storage storage) {
-        return ProposalId.boot(storage.identity(), storage.state().bootCounter());
+        stepper.filterMessages(filter);
     }
 
     /** The configuration in force when the node was started. */
     ClusterConfiguration configuration() {
-        return replica.status().configuration();
+        return stepper.replica().status().configuration();
     }
 
     /** Names this start. */
     long boot() {
-        return boot(storage);
+        return stepper.boot();
     }
 
     /**
@@ -175,10 +117,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
             Supplier<@Nullable Input> appliedSince,
             Runnable tickAction,
             Predicate<Command> proposal) {
-        effects = runner;
-        applied = appliedSince;
-        everyTick = tickAction;
-        proposing = proposal;
+        stepper.start(runner, appliedSince, tickAction, proposal);
         start();
         host.onFatalError(this::fail);
         repeat(settings.tickInterval(), this::tick);
@@ -196,13 +135,13 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
 
     /** Takes a command to be proposed, for the first time or again. Any thread. */
     void propose(Command command) {
-        proposals.add(command);
+        stepper.propose(command);
         storageThread.schedule();
     }
 
     /** Drops queued commands that nobody waits for any more. A stalled write would otherwise let them accumulate. */
     void retainProposals(Predicate<Command> open) {
-        proposals.removeIf(open.negate());
+        stepper.retainProposals(open);
     }
 
     @Override
@@ -231,7 +170,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
 
     /** Returns whether a write is pending, so that using the storage would block. The loop's. */
     boolean isWriting() {
-        return runner().isWriting();
+        return stepper.isWriting();
     }
 
     /** Runs a task that reads the storage, between two writes. Any thread. */
@@ -269,11 +208,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
 
     @Override
     public boolean isTakingOver() {
-        return replica.isTakingOver();
-    }
-
-    private EffectRunner runner() {
-        return Objects.requireNonNull(effects, "stepped before the start");
+        return stepper.replica().isTakingOver();
     }
 
     private Worker workerFor(Input input) {
@@ -282,7 +217,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
     }
 
     private void tick() {
-        tickDue = true;
+        stepper.tick();
         stepOnLoopThread();
         if (exclusive || isWriting()) {
             // Repairs a wake-up that was lost because its caller ran out of memory.
@@ -306,7 +241,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
         Effects write = nextWrite;
         if (write != null && isRunning()) {
             try {
-                runner().write(write);
+                stepper.runner().write(write);
             } catch (Throwable failure) {
                 stopBecause(failure);
                 return;
@@ -320,89 +255,36 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
         exclusive = false;
         if (written) {
             written = false;
-            runner().written();
-            persisted = !isWriting();
+            stepper.written();
         }
         if (!isWriting()) {
             drain(storageThread);
         } else if (inbox.hasMore(true)) {
             loopThread.schedule();
         }
-        nextWrite = runner().nextWrite();
+        nextWrite = stepper.runner().nextWrite();
     }
 
     private void drain(Worker worker) {
-        if (exclusive || runner().isPaused()) {
+        if (exclusive || stepper.runner().isPaused()) {
             return;
         }
-        List<Input> inputs = takeInputs();
-        if (!inputs.isEmpty()) {
-            runner().run(replica.step(inputs));
+        if (stepper.step()) {
             scheduleWake(worker);
             waitForApplied();
         }
-        if (runner().isPaused()) {
+        if (stepper.runner().isPaused()) {
             return;
         }
-        if (tickActionDue) {
-            tickActionDue = false;
-            everyTick.run();
-            publishStatus();
-        }
-        boolean writing = isWriting();
-        if (inbox.hasMore(writing) || (!writing && !proposals.isEmpty() && replica.roomBytes() > 0)) {
+        stepper.finishTick();
+        if (stepper.hasMore()) {
             worker.schedule();
         }
     }
 
-    private List<Input> takeInputs() {
-        boolean writing = isWriting();
-        List<Input> inputs = new ArrayList<>();
-        storage.check();
-        if (writing) {
-            inputs.add(new Input.Writing(host.now()));
-        }
-        if (persisted) {
-            persisted = false;
-            inputs.add(new Input.Persisted(host.now()));
-        }
-        Input news = applied.get();
-        if (news != null) {
-            inputs.add(news);
-        }
-        if (tickDue) {
-            tickDue = false;
-            tickActionDue = true;
-            inbox.add(new Input.Tick(host.now()));
-        }
-        inbox.drainTo(inputs, writing);
-        inputs.removeIf(input -> input instanceof Input.Received received
-                && replica.isFromOwnCluster(received.envelope())
-                && !passes.test(received.envelope()));
-        List<Command> commands = writing ? List.of() : takeProposals(replica.roomBytes());
-        if (!commands.isEmpty()) {
-            inputs.add(new Input.Proposed(commands, host.now()));
-        }
-        return inputs;
-    }
-
-    /** As many as there is room for, and never more than fit into one message to another leader. */
-    private List<Command> takeProposals(long roomBytes) {
-        List<Command> taken = new ArrayList<>();
-        long room = Math.min(roomBytes, MessageLimits.proposalBytes(settings.maxMessageBytes()));
-        for (Command next = proposals.peek(); next != null && room > 0; next = proposals.peek()) {
-            proposals.remove();
-            if (proposing.test(next)) {
-                taken.add(next);
-                room -= next.size();
-            }
-        }
-        return taken;
-    }
-
     /** Once more when this begins, as what was applied just before was told to nobody. */
     private void waitForApplied() {
-        boolean waits = replica.waitsToLead();
+        boolean waits = stepper.replica().waitsToLead();
         if (waits && !waitsToLead) {
             stepSoon();
         }
@@ -411,7 +293,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
 
     /** A moment that was put off is not scheduled again: the replica says at the old one how long it still waits. */
     private void scheduleWake(Worker worker) {
-        long wanted = replica.wakeAtNanos();
+        long wanted = stepper.replica().wakeAtNanos();
         if (wanted < wakesAtNanos) {
             nextWake.cancel(false);
             wakesAtNanos = wanted;
@@ -429,9 +311,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
 
     /** Publishes the state after a notice, so that who is told finds it. */
     void publishStatus() {
-        view.publishCluster(replica.clusterIdentity(), replica.clearance());
-        view.publish(replica.status());
-        view.writingNanos(effects == null ? 0 : effects.writingNanos());
+        stepper.publishStatus();
     }
 
     /** One of the two threads, with at most one step scheduled. */

@@ -89,7 +89,8 @@ final class Rehearsal implements Runnable {
         Actor(NodeSettings settings) {
             pid = settings.pid();
             storage.write(WriteBatch.bootCounter(1));
-            replica = NodeLoop.replica(settings, BootstrapRules.IMMEDIATE, storage, ElectionAlgorithm.BALLOT, now);
+            replica =
+                    ReplicaStepper.replica(settings, BootstrapRules.IMMEDIATE, storage, ElectionAlgorithm.BALLOT, now);
         }
 
         void step(Input input) {
