@@ -46,6 +46,7 @@ final class Announcements implements FeatureLevels.Members {
 
     private static final class Peer {
 
+        private volatile boolean heard;
         private volatile boolean active;
         private volatile boolean refused;
 
@@ -69,6 +70,9 @@ final class Announcements implements FeatureLevels.Members {
     /** Returns whether the protocol should process the message. Takes no lock, except for announcements. */
     boolean passes(Envelope envelope) {
         Peer peer = senderOf(envelope);
+        if (peer != null && !peer.heard) {
+            peer.heard = true;
+        }
         if (envelope.message() instanceof Announcement announcement) {
             if (peer != null) {
                 received(peer, announcement);
@@ -125,6 +129,12 @@ final class Announcements implements FeatureLevels.Members {
     @Override
     public synchronized boolean isConfirmed(long pid) {
         return peer(pid).confirmedRound == round;
+    }
+
+    @Override
+    public boolean wasHeard(long pid) {
+        Peer peer = peers.get(pid);
+        return peer != null && peer.heard;
     }
 
     /** The announcements that have not expired, by pid. */

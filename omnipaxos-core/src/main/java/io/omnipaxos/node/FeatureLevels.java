@@ -4,6 +4,8 @@ import io.omnipaxos.apply.AppliedState;
 import io.omnipaxos.apply.FencedCommand;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.message.LearningMessage.Announcement;
@@ -15,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Raises the feature level: on request, when the settings ask for it, and in a new cluster. Every member must confirm its
- * support just before, because an older announcement may come from a node that was rolled back since. Thread-safe.
+ * support just before, because an older announcement may come from a node that was rolled back since. Only a new cluster, which
+ * has no release to return to, goes on without members that have not started yet. Thread-safe.
  */
 final class FeatureLevels {
 
@@ -36,6 +40,9 @@ final class FeatureLevels {
 
     /** In election timeouts with a leader: when the log reports disabled features. */
     private static final int REPORT_AFTER = 10;
+
+    /** In election timeouts with a leader: how long a new cluster waits for members that have not started. */
+    private static final int FOUNDING_PATIENCE = 4;
 
     private final NodeSettings settings;
     private final Host host;
@@ -51,7 +58,7 @@ final class FeatureLevels {
     private final Queue<Waiting<?>> waiting = new ConcurrentLinkedQueue<>();
     private volatile boolean proposing;
     private long pollEndsNanos = Long.MIN_VALUE;
-    private long ticksWithLeader;
+    private final AtomicLong ticksWithLeader = new AtomicLong();
     private int loggedLevel = Services.FIRST_LEVEL;
     private @Nullable String closed;
 
@@ -64,6 +71,11 @@ final class FeatureLevels {
         void poll(List<Long> pids);
 
         boolean isConfirmed(long pid);
+
+        /** Whether the member has sent any message since this node started, as every release does while it runs. */
+        default boolean wasHeard(long pid) {
+            return true;
+        }
 
         /** The members that are too old for the committed level. */
         List<Long> refused();
@@ -177,7 +189,7 @@ final class FeatureLevels {
                     loggedLevel);
         }
         if (hasLeader
-                && ++ticksWithLeader == (long) REPORT_AFTER * settings.electionTicks()
+                && ticksWithLeader.incrementAndGet() == (long) REPORT_AFTER * settings.electionTicks()
                 && level() < supportedLevel) {
             LOG.info("{}", disabledFeatures());
         }
@@ -212,7 +224,7 @@ final class FeatureLevels {
         if (host.nanos() >= pollEndsNanos) {
             pollEndsNanos =
                     host.nanos() + POLL_VALIDITY * settings.electionTimeout().toNanos();
-            announcements.poll(peers());
+            announcements.poll(view.configuration(settings).peersOf(settings.pid()));
         }
         if (obstacle(wanted, true) == null) {
             proposing = true;
@@ -246,7 +258,8 @@ final class FeatureLevels {
         for (long pid : peers()) {
             Announcement peer = latest.get(pid);
             if (peer == null || (needsConfirmation && !announcements.isConfirmed(pid))) {
-                return "node " + pid + " is unreachable, or runs release 0.2.0 or earlier";
+                return "node " + pid + " is unreachable, or runs release 0.2.0 or earlier; start it with release "
+                        + LibraryVersion.VALUE + ", or remove it from the cluster";
             }
             if (peer.supportedLevel() < level) {
                 return "node " + pid + " (release " + peer.version() + ") supports only level " + peer.supportedLevel();
@@ -258,8 +271,18 @@ final class FeatureLevels {
         return null;
     }
 
+    /** The other members whose support is required. */
     private List<Long> peers() {
-        return view.configuration(settings).peersOf(settings.pid());
+        ClusterConfiguration configuration = view.configuration(settings);
+        List<Long> all = configuration.peersOf(settings.pid());
+        if (ticksWithLeader.get() < (long) FOUNDING_PATIENCE * settings.electionTicks() || !founder.getAsBoolean()) {
+            return all;
+        }
+        Map<Long, Announcement> latest = announcements.latest();
+        List<Long> started = all.stream().filter(announcements::wasHeard).toList();
+        boolean founders = started.stream().map(latest::get).allMatch(peer -> peer != null && peer.founder());
+        Quorums quorums = configuration.quorums();
+        return founders && started.size() + 1 >= Math.max(quorums.read(), quorums.write()) ? started : all;
     }
 
     FeatureStatus status() {

@@ -29,13 +29,51 @@ class FeatureLevelTest {
     }
 
     @Test
-    void newClusterWaitsForItsLastMember() {
+    void newClusterGoesOnWithoutAMemberThatHasNotStarted() {
         start(2, 2);
-        assertThat(cluster.levels()).containsOnly(1);
+        cluster.run(4000);
+        assertThat(cluster.levels()).containsOnly(2);
+        assertThat(settled(cluster.node(1).append(2, bytes("s")))).isCompleted();
+
+        restart(3, 2, null);
+
+        assertThat(cluster.text(3, 2)).isEqualTo("s");
+    }
+
+    @Test
+    void newClusterWaitsBrieflyForItsLastMember() {
+        cluster.start(1, 3, null);
+        cluster.start(2, 3, null);
+        while (cluster.node(1).leadership().leader().isEmpty()) {
+            cluster.run(100);
+        }
+        cluster.run(1000);
 
         restart(3, 2, null);
 
         assertThat(cluster.levels()).containsOnly(2);
+    }
+
+    @Test
+    void newClusterWaitsForAnOldMemberThatHasStopped() {
+        start(2, 2, 1);
+
+        cluster.kill(3);
+
+        assertThatThrownBy(settled(cluster.node(1).append(2, bytes("s")))::join)
+                .hasMessageContainingAll("node 3 is unreachable", "or remove it from the cluster");
+        assertThat(cluster.levels()).containsOnly(1);
+    }
+
+    @Test
+    void updatedClusterWaitsForAMemberThatIsDown() {
+        start(1, 1, 1);
+        cluster.kill(3);
+
+        start(2, 2);
+
+        assertThat(settled(cluster.node(1).append(2, bytes("s")))).isCompletedExceptionally();
+        assertThat(cluster.levels()).containsOnly(1);
     }
 
     @ParameterizedTest
@@ -83,8 +121,8 @@ class FeatureLevelTest {
 
     @Test
     void oneMemberCanHoldTheLevel() {
+        cluster.start(3, 2, 1);
         start(2, 2);
-        restart(3, 2, 1);
 
         assertThatThrownBy(settled(cluster.node(1).append(2, bytes("s")))::join)
                 .hasMessageContaining("node 3 is configured to stay at level 1");
