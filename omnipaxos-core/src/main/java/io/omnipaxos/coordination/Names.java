@@ -57,6 +57,10 @@ final class Names implements Leaderships {
     private Predicate<String> restriction = name -> true;
     private boolean stands;
     private boolean lastResort;
+
+    /** Whether this node was a member when the names were last compared with the table. */
+    private boolean member;
+
     private boolean admitting;
     private boolean scheduled;
     private boolean sending;
@@ -216,7 +220,12 @@ final class Names implements Leaderships {
     /** Returns whether this node keeps a name that it holds. */
     boolean keeps(String name) {
         Set<Long> allowed = placement(name).allowedNodes();
-        return stands && eligible.contains(name) && (allowed.isEmpty() || allowed.contains(pid()));
+        return stands && isMember() && eligible.contains(name) && (allowed.isEmpty() || allowed.contains(pid()));
+    }
+
+    private boolean isMember() {
+        Attachment current = attachment;
+        return current != null && current.log.isMember();
     }
 
     Candidacy candidacy(String name) {
@@ -344,6 +353,10 @@ final class Names implements Leaderships {
     }
 
     private void reconcile(Attachment current) {
+        if (member != isMember()) {
+            member = !member;
+            changed.addAll(declared.values());
+        }
         SessionLease session = session();
         List<NamedLeadership> due = List.copyOf(changed);
         changed.clear();
@@ -427,7 +440,7 @@ final class Names implements Leaderships {
 
     void tick(Attachment current) {
         SessionLease session = session();
-        if (failed || session == null) {
+        if (failed || session == null || member != isMember()) {
             failed = false;
             reconcile(current);
         }

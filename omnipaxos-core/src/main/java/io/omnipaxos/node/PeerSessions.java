@@ -92,6 +92,11 @@ final class PeerSessions implements SessionLog {
     }
 
     @Override
+    public boolean isMember() {
+        return view.configuration(settings).contains(settings.pid());
+    }
+
+    @Override
     public Duration duration(Duration configured) {
         return configured;
     }

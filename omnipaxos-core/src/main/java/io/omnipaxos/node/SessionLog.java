@@ -20,6 +20,11 @@ public interface SessionLog {
         return false;
     }
 
+    /** Returns whether this process is a member of its cluster. Only members hold names. */
+    default boolean isMember() {
+        return true;
+    }
+
     /** Returns the duration of a session on this log, given the configured one. */
     Duration duration(Duration configured);
 

@@ -100,6 +100,11 @@ record ObservedService(Coordinator coordinator, Observer observer, Runnable appe
         }
 
         @Override
+        public boolean isMember() {
+            return log.isMember();
+        }
+
+        @Override
         public Duration duration(Duration configured) {
             return log.duration(configured);
         }

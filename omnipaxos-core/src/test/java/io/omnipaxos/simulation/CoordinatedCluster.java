@@ -37,7 +37,12 @@ final class CoordinatedCluster {
     private final Map<Long, Coordinator> coordinators = new TreeMap<>();
 
     CoordinatedCluster(long seed) {
-        SimulationSettings cluster = SimulationSettings.of(seed, 3).withDrain(timeouts(20));
+        this(seed, 3, 0);
+    }
+
+    CoordinatedCluster(long seed, int members, int spares) {
+        SimulationSettings cluster =
+                SimulationSettings.of(seed, members).withSpares(spares).withDrain(timeouts(20));
         simulation = new Simulation(cluster, cluster.election(), this::application, Simulation.NodeTuning.NONE);
     }
 

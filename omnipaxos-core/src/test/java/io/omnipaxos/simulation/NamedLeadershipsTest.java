@@ -174,6 +174,51 @@ class NamedLeadershipsTest {
         assertThat(cluster.name(3, "name-0").leader()).map(Leader::pid).contains(1L);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void namesFollowTheMembership(long removed) {
+        CoordinatedCluster changing = new CoordinatedCluster(removed, 3, 1).start(numbered(6));
+        assertThat(changing.held(4)).isEmpty();
+        Leadership leadership = changing.name(
+                removed, changing.held(removed).keySet().iterator().next());
+        Admission work = leadership.admit();
+
+        long stays = removed % 3 + 1;
+        changing.perform(ActionKind.RECONFIGURE, 2, 2, stays, stays % 3 + 1, 4);
+        changing.simulation.runWhile(() -> leadership.holdsLease(work.fencingToken()), timeouts(10));
+        assertThat(changing.held(removed)).isEmpty();
+        work.close();
+        changing.simulation.run(timeouts(20));
+
+        assertThat(changing.loads()).containsExactlyInAnyOrder(0, 2, 2);
+        assertThat(changing.held(4)).hasSize(2);
+    }
+
+    @Test
+    void nodeThatWaitsForItsAdmissionCanTakeLocks() {
+        CoordinatedCluster joined = new CoordinatedCluster(1, 3, 1).start(numbered(4));
+
+        assertThat(joined.await(joined.node(4).locks().acquire("migration", Duration.ZERO)))
+                .isPresent();
+        joined.simulation.runWhile(() -> joined.held(4).isEmpty(), timeouts(10));
+    }
+
+    @Test
+    void newClusterHasNamesAndLocksBeforeItsLastMemberStarts() {
+        cluster.names = pid -> numbered(6);
+        cluster.perform(ActionKind.START, 1);
+        cluster.perform(ActionKind.START, 2);
+
+        assertThat(cluster.await(cluster.node(1).locks().acquire("key", Duration.ZERO)))
+                .isPresent();
+        simulation.run(timeouts(20));
+        assertThat(cluster.loads()).containsExactly(3, 3, 0);
+
+        cluster.perform(ActionKind.START, 3);
+        simulation.run(timeouts(20));
+        assertThat(cluster.loads()).containsExactly(2, 2, 2);
+    }
+
     @Test
     void unhealthyNodesHoldNamesOnlyAsALastResort() {
         cluster.start(numbered(6));
