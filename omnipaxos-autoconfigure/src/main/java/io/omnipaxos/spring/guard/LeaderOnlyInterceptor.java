@@ -1,11 +1,11 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls.Outcome;
-import io.omnipaxos.spring.names.LeadershipNames;
 import io.omnipaxos.spring.node.BeanLeadership;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -34,20 +35,20 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private static final String CALLED = LeaderOnlyInterceptor.class.getName() + ".called";
 
     private final LeaderOnlyRules rules;
-    private final Supplier<Leadership> leadership;
-    private final Supplier<LeadershipNames> names;
+    private final LeadershipResolver leaderships;
+    private final UnaryOperator<String> placeholders;
     private final Supplier<LeaderOnlyCalls> calls;
     /** For the first leader. */
     private final Set<Timed> waiting = ConcurrentHashMap.newKeySet();
 
     LeaderOnlyInterceptor(
             LeaderOnlyRules rules,
-            Supplier<Leadership> leadership,
-            Supplier<LeadershipNames> names,
+            LeadershipResolver leaderships,
+            UnaryOperator<String> placeholders,
             Supplier<LeaderOnlyCalls> calls) {
         this.rules = rules;
-        this.leadership = leadership;
-        this.names = names;
+        this.leaderships = leaderships;
+        this.placeholders = placeholders;
         this.calls = calls;
     }
 
@@ -98,8 +99,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
     /** Returns null if the call is skipped, and throws if it is rejected. */
     private @Nullable Admission admitOrRefuse(MethodInvocation invocation, CallObserver observer) {
-        String name = rulesOf(invocation).name(invocation.getMethod());
-        Leadership current = name.isEmpty() ? leadership.get() : names.get().get(name);
+        String name = placeholders.apply(rulesOf(invocation).name(invocation.getMethod()));
+        Leadership current = leaderships.get(name);
         // Work of an earlier leadership must not obtain the current token by calling another method.
         OptionalLong surrounding = current.findFencingToken();
         Admission admission;
@@ -124,7 +125,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         try {
             return current.admit();
         } catch (NotLeaderException refused) {
-            if (leadership.get() instanceof BeanLeadership ofNode
+            if (leaderships.cluster().get() instanceof BeanLeadership ofNode
                     && rulesOf(invocation).isBegunByNode(invocation.getMethod())
                     && awaitFirstLeader(invocation, () -> ofNode.awaitFirstHolder(name, current))
                     && current.isLeader()) {

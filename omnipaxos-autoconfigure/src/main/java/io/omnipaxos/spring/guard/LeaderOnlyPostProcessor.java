@@ -1,13 +1,16 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.names.LeadershipNames;
+import io.omnipaxos.spring.node.NoCoordination;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
@@ -21,6 +24,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.Ordered;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Puts the guard around beans with leader-only methods.
@@ -37,7 +41,8 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
     private final transient Supplier<Leadership> leadership;
     private final transient Supplier<LeaderOnlyCalls> calls;
     private final transient Advisor ofFurtherCalls;
-    private transient volatile @Nullable LeadershipNames names;
+    private transient volatile UnaryOperator<String> placeholders = UnaryOperator.identity();
+    private transient volatile Supplier<Leaderships> named = LeaderOnlyPostProcessor::noNames;
 
     /**
      * Makes the processor.
@@ -51,7 +56,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
         this.leadership = leadership;
         this.calls = calls;
         LeaderOnlyInterceptor guard = new LeaderOnlyInterceptor(
-                rules, leadership, () -> Objects.requireNonNull(names, "there is no bean factory"), calls);
+                rules, new LeadershipResolver(leadership, () -> named.get()), name -> placeholders.apply(name), calls);
         this.advisor = new DefaultPointcutAdvisor(new LeaderOnlyPointcut(rules), guard);
         this.ofFurtherCalls = new DefaultPointcutAdvisor(new LeaderOnlyPointcut(rules), guard.ofFurtherCalls());
         setProxyTargetClass(true);
@@ -66,13 +71,22 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
     @Override
     public void setBeanFactory(BeanFactory beanFactory) {
         super.setBeanFactory(beanFactory);
-        names = beanFactory instanceof ConfigurableBeanFactory configurable ? new LeadershipNames(configurable) : null;
+        named = SingletonSupplier.of(
+                () -> beanFactory.getBeanProvider(Leaderships.class).getIfAvailable(LeaderOnlyPostProcessor::noNames));
+        if (beanFactory instanceof ConfigurableBeanFactory configurable) {
+            placeholders = new LeadershipNames(configurable)::resolve;
+        }
+    }
+
+    private static Leaderships noNames() {
+        return new NoCoordination("there is no Leaderships bean");
     }
 
     /** Looks up what calls need, so that none of them does: it may come on any thread, while others make beans. */
     @Override
     public void afterSingletonsInstantiated() {
         Objects.requireNonNull(leadership.get());
+        Objects.requireNonNull(named.get());
         Objects.requireNonNull(calls.get());
     }
 

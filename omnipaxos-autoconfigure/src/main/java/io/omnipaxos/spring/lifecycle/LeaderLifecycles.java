@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.names.LeadershipNames;
@@ -22,8 +23,7 @@ public final class LeaderLifecycles
         implements SmartLifecycle, ApplicationListener<ContextStartedEvent>, DisposableBean {
 
     private final ConfigurableListableBeanFactory beanFactory;
-    private final Supplier<Leadership> unnamed;
-    private final Supplier<Leaderships> named;
+    private final LeadershipResolver leaderships;
     private final LeadershipNames names;
     private final SimpleAsyncTaskExecutor executor = new SimpleAsyncTaskExecutor("omnipaxos-lifecycle-");
 
@@ -38,8 +38,7 @@ public final class LeaderLifecycles
     public LeaderLifecycles(
             ConfigurableListableBeanFactory beanFactory, Supplier<Leadership> unnamed, Supplier<Leaderships> named) {
         this.beanFactory = beanFactory;
-        this.unnamed = unnamed;
-        this.named = named;
+        this.leaderships = new LeadershipResolver(unnamed, named);
         this.names = new LeadershipNames(beanFactory);
     }
 
@@ -54,9 +53,7 @@ public final class LeaderLifecycles
     }
 
     private LifecycleGroup createGroup(String name) {
-        Supplier<Leadership> leadership =
-                name.isEmpty() ? unnamed : () -> named.get().get(name);
-        return new LifecycleGroup(SingletonSupplier.of(leadership), this::isRunning, executor);
+        return new LifecycleGroup(SingletonSupplier.of(() -> leaderships.get(name)), this::isRunning, executor);
     }
 
     private void subscribe(String name, LifecycleGroup group) {
@@ -71,7 +68,7 @@ public final class LeaderLifecycles
                 beanFactory.initializeBean(group, LifecycleGroup.class.getName());
                 subscriptions.put(name, () -> beanFactory.destroyBean(group));
             } else {
-                subscriptions.put(name, named.get().addListener(name, group)::close);
+                subscriptions.put(name, leaderships.named().get().addListener(name, group)::close);
             }
         }
     }

@@ -167,10 +167,8 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     }
 
     private String leadership(LeaderOnly annotation, Method method) {
-        return annotation.name().isEmpty()
-                ? ""
-                : new LeadershipNames((ConfigurableBeanFactory) Objects.requireNonNull(beanFactory))
-                        .require(annotation.name(), method.toString());
+        return new LeadershipNames((ConfigurableBeanFactory) Objects.requireNonNull(beanFactory))
+                .require(annotation.name(), method.toString());
     }
 
     private boolean isPrototype(String name) {

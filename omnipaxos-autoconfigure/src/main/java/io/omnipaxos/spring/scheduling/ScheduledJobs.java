@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.ServiceLog;
@@ -44,8 +45,7 @@ public final class ScheduledJobs implements AutoCloseable {
     static final int CLAIM_AHEAD_THRESHOLD = 16;
 
     private final JobEnvironment environment;
-    private final Leadership leadership;
-    private final Leaderships leaderships;
+    private final LeadershipResolver leaderships;
     private final @Nullable ScheduledExecutorService ticker;
     private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
@@ -72,16 +72,14 @@ public final class ScheduledJobs implements AutoCloseable {
         this.ticker = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("jobs"));
         this.environment =
                 new JobEnvironment(log, records, calls, ticker, new CompletableFuture<>(), TICK, gracePeriod);
-        this.leadership = leadership;
-        this.leaderships = leaderships;
+        this.leaderships = new LeadershipResolver(() -> leadership, () -> leaderships);
     }
 
     /** For tests, which call {@link #tick} themselves. */
     ScheduledJobs(JobEnvironment environment, Leadership leadership, Leaderships leaderships) {
         this.ticker = null;
         this.environment = environment;
-        this.leadership = leadership;
-        this.leaderships = leaderships;
+        this.leaderships = new LeadershipResolver(() -> leadership, () -> leaderships);
     }
 
     /** The jobs that this node declares and those that have a record, by name. */
@@ -179,8 +177,7 @@ public final class ScheduledJobs implements AutoCloseable {
     }
 
     private Job create(JobOptions options, Clock jobClock) {
-        String name = options.leadership();
-        Leadership own = name.isEmpty() ? leadership : leaderships.get(name);
+        Leadership own = leaderships.get(options.leadership());
         // A name always has run records, so its first holder makes up the first run. Waiting for a vacant name would
         // block the
         // scheduler.
@@ -212,7 +209,7 @@ public final class ScheduledJobs implements AutoCloseable {
     }
 
     private void removeExpiredRecords() {
-        if (!leadership.isLeader()) {
+        if (!leaderships.cluster().get().isLeader()) {
             return;
         }
         environment.records().records().forEach((name, record) -> {
