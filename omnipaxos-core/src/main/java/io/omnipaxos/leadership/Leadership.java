@@ -23,7 +23,7 @@ public interface Leadership {
 
     /**
      * The token of the leader-only work that the calling thread is running, or has inherited through a
-     * {@link WorkContext}.
+     * {@link WorkContext}. In work that runs only under names, the Spring bean returns the token of the innermost name.
      *
      * @throws NotLeaderException outside leader-only work, or if the admission that this thread has bound is closed
      */

@@ -39,6 +39,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The node and what it is made of. */
@@ -125,8 +126,8 @@ class NodeConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     @ConditionalOnMissingBean(Leadership.class)
-    static BeanLeadership omniPaxosLeadership() {
-        return new BeanLeadership();
+    static BeanLeadership omniPaxosLeadership(ObjectProvider<Leaderships> omniPaxosLeaderships) {
+        return new BeanLeadership(SingletonSupplier.of(() -> NamesConfiguration.orNone(omniPaxosLeaderships)));
     }
 
     /** Lazy, like all that only some applications use: the others start sooner. */

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.names.NamedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -101,8 +102,6 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private @Nullable Admission admitOrRefuse(MethodInvocation invocation, CallObserver observer) {
         String name = placeholders.apply(rulesOf(invocation).name(invocation.getMethod()));
         Leadership current = leaderships.get(name);
-        // Work of an earlier leadership must not obtain the current token by calling another method.
-        OptionalLong surrounding = current.findFencingToken();
         Admission admission;
         try {
             admission = Objects.requireNonNull(
@@ -112,12 +111,24 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         } catch (NotLeaderException refused) {
             return refuse(invocation, refused);
         }
-        if ((surrounding.isPresent() && surrounding.getAsLong() != admission.fencingToken()) || !observer.admit()) {
+        if (isWorkOfEarlierLeadership(current, admission) || !observer.admit()) {
             admission.close();
             return refuse(invocation, new NotLeaderException("the work belongs to an earlier leadership", null));
         }
         calls.get().add(Outcome.RUN);
         return admission;
+    }
+
+    /** Such work must not obtain the current token by calling another method. */
+    private boolean isWorkOfEarlierLeadership(Leadership current, Admission admission) {
+        OptionalLong surrounding = current.findFencingToken();
+        if (surrounding.isEmpty() || surrounding.getAsLong() == admission.fencingToken()) {
+            return false;
+        }
+        // In named work, the Leadership bean reports the token of that name.
+        return NamedWork.innermost(leaderships.named().get())
+                .filter(name -> !name.equals(current) && name.findFencingToken().equals(surrounding))
+                .isEmpty();
     }
 
     /** Work that the node itself begins waits for its first leader: the next time may be tomorrow. */

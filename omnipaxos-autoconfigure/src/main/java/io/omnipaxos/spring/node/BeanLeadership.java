@@ -1,12 +1,16 @@
 package io.omnipaxos.spring.node;
 
+import io.omnipaxos.internal.names.NamedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,17 @@ public final class BeanLeadership implements Leadership {
     private volatile Leadership present = new NeverLeader(RestartableNode.NOT_STARTED);
     private volatile @Nullable RestartableNode node;
     private volatile Duration patience = Duration.ZERO;
+    private final NamedWork namedWork;
+
+    /** Creates a bean that reports only the tokens of the cluster's leadership. */
+    public BeanLeadership() {
+        this(() -> new NoCoordination("this bean has no named leaderships"));
+    }
+
+    /** Creates a bean that also reports the tokens of named work. */
+    public BeanLeadership(Supplier<Leaderships> names) {
+        this.namedWork = new NamedWork(() -> present.findFencingToken(), names);
+    }
 
     /**
      * From now on answers for this node.
@@ -26,6 +41,8 @@ public final class BeanLeadership implements Leadership {
      * @param patience for how long after its start {@link #awaitFirstLeader} waits at most
      */
     public void serve(RestartableNode node, Duration patience) {
+        // Looked up now, because named work can outlast the context's beans.
+        Objects.requireNonNull(namedWork.names().get());
         this.patience = patience;
         this.node = node;
         this.present = node.leadership();
@@ -62,12 +79,12 @@ public final class BeanLeadership implements Leadership {
 
     @Override
     public long fencingToken() {
-        return present.fencingToken();
+        return namedWork.leadership().orElse(present).fencingToken();
     }
 
     @Override
     public OptionalLong findFencingToken() {
-        return present.findFencingToken();
+        return namedWork.leadership().orElse(present).findFencingToken();
     }
 
     @Override
@@ -77,7 +94,7 @@ public final class BeanLeadership implements Leadership {
 
     @Override
     public boolean holdsLease(long fencingToken) {
-        return present.holdsLease(fencingToken);
+        return namedWork.leadership(fencingToken).orElse(present).holdsLease(fencingToken);
     }
 
     @Override

@@ -35,6 +35,7 @@ import io.omnipaxos.spring.state.ReplicatedMaps;
 import jakarta.annotation.PreDestroy;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -92,6 +93,56 @@ class NamedLeadershipTests {
             assertThatThrownBy(() -> bean.report(() -> 1))
                     .isInstanceOf(NotLeaderException.class)
                     .hasMessageContaining("reports");
+        });
+    }
+
+    @Test
+    void theLeadershipBeanHasTheTokenOfNamedWork() {
+        billing.withUserConfiguration(Asynchronous.class, Elsewhere.class).run(context -> {
+            Leadership leadership = context.getBean(Leadership.class);
+            Billing bean = context.getBean(Billing.class);
+            Elsewhere elsewhere = context.getBean(Elsewhere.class);
+            long invoices = token(context, "invoices");
+            long reports = token(context, "reports");
+
+            assertThat(bean.<Long>report(leadership::fencingToken)).isEqualTo(reports);
+            assertThat(bean.report(leadership::findFencingToken)).hasValue(reports);
+            assertThat(bean.report(() -> leadership.holdsLease(reports))).isTrue();
+            assertThat(bean.report(() -> leadership.holdsLease(invoices))).isFalse();
+            assertThat(bean.report(() -> elsewhere.async(leadership::fencingToken))
+                            .join())
+                    .isEqualTo(reports);
+            assertThat(elsewhere.reactive(leadership::fencingToken).block()).isEqualTo(invoices);
+            FencingToken jdbc = new FencingToken(leadership, new JdbcTemplate(), FencingToken.DEFAULT_TABLE);
+            assertThat(bean.<Long>report(jdbc::value)).isEqualTo(reports);
+            assertThat(leadership.findFencingToken()).isEmpty();
+        });
+    }
+
+    @Test
+    void theLeadershipBeanPrefersTheTokenOfTheClusterAndThenThatOfTheInnermostName() {
+        billing.run(context -> {
+            Leadership leadership = context.getBean(Leadership.class);
+            Billing bean = context.getBean(Billing.class);
+            Leadership invoices = held(context, "invoices");
+            long reports = token(context, "reports");
+            await().until(leadership::isLeader);
+            long cluster = leadership.call(token -> token);
+            Supplier<Long> token = leadership::fencingToken;
+
+            assertThat(bean.unnamed(() -> bean.report(token))).isEqualTo(cluster);
+            assertThat(bean.report(() -> bean.unnamed(token))).isEqualTo(cluster);
+            assertThat(bean.report(() -> leadership.holdsLease(cluster))).isTrue();
+            assertThat(invoices.<Long>call(outer -> bean.report(token))).isEqualTo(reports);
+            try (FencedLock lock = lock(context, "order-1")) {
+                Supplier<OptionalLong> underLock = () -> {
+                    try (Admission.Scope scope = lock.bind()) {
+                        return leadership.findFencingToken();
+                    }
+                };
+                assertThat(bean.report(underLock)).hasValue(reports);
+                assertThat(underLock.get()).isEmpty();
+            }
         });
     }
 

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.test;
 import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.names.NamedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
@@ -52,6 +53,7 @@ public final class TestLeadership implements Leadership, AutoCloseable {
     private final TestNode node;
     private final TestNames names;
     private final Admissions admissions;
+    private final NamedWork namedWork;
     private final ExecutorService changes = Executors.newSingleThreadExecutor(this::callbackThread);
     private final ConcurrentLinkedQueue<CallbackError.Failure> failures = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread callbackThread;
@@ -65,6 +67,7 @@ public final class TestLeadership implements Leadership, AutoCloseable {
         this.callbacks = callbacks;
         this.node = node;
         this.admissions = node.admissions();
+        this.namedWork = new NamedWork(admissions::findBoundToken, () -> names);
         callbacks.onFailure((what, thrown) -> failures.add(new CallbackError.Failure(what, thrown)));
     }
 
@@ -182,12 +185,12 @@ public final class TestLeadership implements Leadership, AutoCloseable {
 
     @Override
     public long fencingToken() {
-        return admissions.boundToken();
+        return namedWork.leadership().map(Leadership::fencingToken).orElseGet(admissions::boundToken);
     }
 
     @Override
     public OptionalLong findFencingToken() {
-        return admissions.findBoundToken();
+        return namedWork.leadership().map(Leadership::findFencingToken).orElseGet(admissions::findBoundToken);
     }
 
     /** A whole lease, as long as this node leads: there is no clock. */
@@ -199,7 +202,10 @@ public final class TestLeadership implements Leadership, AutoCloseable {
     @Override
     public boolean holdsLease(long fencingToken) {
         Tenure own = held;
-        return own != null && own.fencingToken() == fencingToken;
+        return namedWork
+                .leadership(fencingToken)
+                .map(name -> name.holdsLease(fencingToken))
+                .orElse(own != null && own.fencingToken() == fencingToken);
     }
 
     @Override

@@ -62,6 +62,32 @@ class NamedTestLeadershipTests {
     }
 
     @Test
+    void namedWorkKeepsItsTokenAfterTheNameIsGrantedAgain() {
+        long first = leadership.elect("invoices").fencingToken();
+
+        leaderships.get("invoices").run(token -> {
+            assertThat(leadership.fencingToken()).isEqualTo(first);
+            assertThat(leadership.holdsLease(first)).isTrue();
+
+            leadership.elect("invoices");
+            assertThat(leadership.findFencingToken()).hasValue(first);
+            assertThat(leadership.holdsLease(first)).isFalse();
+        });
+    }
+
+    @Test
+    void theTokenOfTheClusterTakesPrecedenceInNestedWork() {
+        long cluster = leadership.elect().fencingToken();
+        leadership.elect("invoices");
+        Leadership invoices = leaderships.get("invoices");
+
+        leadership.run(outer ->
+                invoices.run(inner -> assertThat(leadership.fencingToken()).isEqualTo(cluster)));
+        invoices.run(outer ->
+                leadership.run(inner -> assertThat(leadership.fencingToken()).isEqualTo(cluster)));
+    }
+
+    @Test
     void callbacksHaveReturnedWhenAChangeReturns() {
         billing.calls().clear();
 
