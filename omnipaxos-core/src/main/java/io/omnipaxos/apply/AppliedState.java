@@ -2,6 +2,7 @@ package io.omnipaxos.apply;
 
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.Fingerprint;
+import io.omnipaxos.log.LeadershipEntry;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.statemachine.StateMachine;
@@ -35,10 +36,14 @@ public final class AppliedState {
     private volatile int featureLevel;
     private volatile int sessionService = -1;
     private volatile @Nullable SessionState sessions;
+    private volatile Succession succession = new Succession(0, 0);
     private byte @Nullable [] initialApplication;
 
     /** Whether there is more state than that of the default state machine. Until then, earlier releases can read snapshots. */
     private boolean needsSections;
+
+    /** The tokens of two consecutive leadership entries. */
+    private record Succession(long previous, long token) {}
 
     /** Receives the outcome of each command that is not a duplicate. */
     public interface Results {
@@ -78,6 +83,12 @@ public final class AppliedState {
         return sessionService;
     }
 
+    /** Returns the token of the leadership entry before this one, or 0 unless this one was applied last. Thread-safe. */
+    public long tokenBefore(long token) {
+        Succession latest = succession;
+        return latest.token() == token ? latest.previous() : 0;
+    }
+
     /** Returns a replay of this log from its beginning. Thread-safe. */
     public CommandReplay replay() {
         SessionState current = sessions;
@@ -95,6 +106,9 @@ public final class AppliedState {
      * @throws RuntimeException if a state machine fails, or the entry needs a newer release
      */
     public void apply(long index, LogEntry entry, Results results) {
+        if (entry instanceof LeadershipEntry) {
+            succession = new Succession(filter.newestToken(), index);
+        }
         apply(index, entry, filter.judge(index, entry), results);
     }
 

@@ -37,6 +37,8 @@ public sealed interface LearningMessage extends Message {
 
         default void sessionRenewal(long from, SessionRenewal renewal) {}
 
+        default void sessionAges(long from, SessionAges ages) {}
+
         void fetch(long from, Fetch fetch);
 
         void decided(long from, Decided decided);
@@ -271,6 +273,25 @@ public sealed interface LearningMessage extends Message {
         @Override
         public void accept(long from, Visitor visitor) {
             visitor.sessionRenewal(from, this);
+        }
+    }
+
+    /**
+     * Tells a new leader for how long sessions have not been renewed. Handled by the node, outside the consensus protocol;
+     * releases up to 0.3.0 ignore it.
+     *
+     * @param token the sender's former leadership, under which it confirms no more renewals
+     * @param ageNanos by session: a lower bound of the time since that leadership or an earlier one confirmed a renewal
+     */
+    record SessionAges(long token, SortedMap<Long, Long> ageNanos) implements LearningMessage {
+
+        public SessionAges {
+            ageNanos = Collections.unmodifiableSortedMap(new TreeMap<>(ageNanos));
+        }
+
+        @Override
+        public void accept(long from, Visitor visitor) {
+            visitor.sessionAges(from, this);
         }
     }
 }

@@ -10,15 +10,13 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.Envelope;
+import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
+import io.omnipaxos.message.Message;
 import io.omnipaxos.transport.Transport;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -28,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sessions among OmniPaxos peers. The leader confirms renewals from memory while its own lease holds, so they need no disk. A
- * new leader has applied all earlier entries, and gives each session a full duration. It closes a session under its own token
- * and confirms no renewal afterwards, so the close is either applied before the next leadership begins, or never.
+ * new leader has applied all earlier entries, and gives each session a full duration unless its predecessor reports how much of it
+ * has passed. It closes a session under its own token and confirms no renewal afterwards, so the close is either applied before
+ * the next leadership begins, or never.
  *
  * <p>Except for the methods of {@link SessionLog}, used on the loop's thread.
  */
@@ -42,6 +41,7 @@ final class PeerSessions implements SessionLog {
     private final NodeLoop loop;
     private final Transport transport;
     private final FeatureLevels features;
+    private final AppliedState state;
     private final SessionExpiry expiry;
     private final LongSupplier appliedIndex;
     private final BooleanSupplier stalled;
@@ -50,9 +50,12 @@ final class PeerSessions implements SessionLog {
     private @Nullable Renewing renewing;
 
     // the leader's
-    private final Map<Long, Long> renewedNanos = new TreeMap<>();
-    private final Set<Long> expired = new TreeSet<>();
-    private long token;
+    private SessionTimers timers = new SessionTimers(0, 0);
+    private Ballot ledBallot = Ballot.NONE;
+    private @Nullable Report report;
+
+    /** The report with the highest token that this node has received. It may arrive before the lease. */
+    private record Report(SessionAges ages, long receivedNanos) {}
 
     private record Renewing(Session session, Consumer<Lease> confirmed) {}
 
@@ -75,6 +78,7 @@ final class PeerSessions implements SessionLog {
         this.loop = loop;
         this.transport = transport;
         this.features = features;
+        this.state = state;
         this.expiry = new SessionExpiry(state, features, host);
         this.appliedIndex = appliedIndex;
         this.stalled = stalled;
@@ -121,7 +125,7 @@ final class PeerSessions implements SessionLog {
         });
     }
 
-    private void send(long to, SessionRenewal message) {
+    private void send(long to, Message message) {
         if (to == settings.pid()) {
             received(to, message);
         } else {
@@ -130,7 +134,21 @@ final class PeerSessions implements SessionLog {
         }
     }
 
-    void received(long from, SessionRenewal message) {
+    /** Returns whether this class handles the message instead of the protocol. */
+    static boolean handles(Message message) {
+        return message instanceof SessionRenewal || message instanceof SessionAges;
+    }
+
+    void received(long from, Message message) {
+        if (message instanceof SessionRenewal renewal) {
+            renewalReceived(from, renewal);
+        } else if (message instanceof SessionAges ages
+                && (report == null || ages.token() > report.ages().token())) {
+            report = new Report(ages, host.nanos());
+        }
+    }
+
+    private void renewalReceived(long from, SessionRenewal message) {
         Renewing own = renewing;
         if (!message.confirmed()) {
             if (confirms(message.session())) {
@@ -145,47 +163,58 @@ final class PeerSessions implements SessionLog {
 
     private boolean confirms(long session) {
         // In this order: the lease shows that earlier closes are applied, and the index that the session was opened.
-        if (!leads() || expired.contains(session)) {
+        if (!leads() || timers.refuses(session)) {
             return false;
         }
-        if (session > appliedIndex.getAsLong() && !renewedNanos.containsKey(session)) {
+        if (session > appliedIndex.getAsLong() && !timers.isTimed(session)) {
             // Its duration starts later, once it is applied here.
             return true;
         }
         if (!expiry.openSessions().containsKey(session)) {
             return false;
         }
-        renewedNanos.put(session, host.nanos());
+        timers.renewed(session, host.nanos());
         return true;
     }
 
     /** Closes the sessions that were not renewed in time, if this node leads. */
     void tick() {
         if (!leads()) {
-            // Renewals could not be confirmed meanwhile, so a resumed leadership starts the durations again.
-            renewedNanos.clear();
             return;
         }
+        if (report != null) {
+            timers.inherit(report.ages(), report.receivedNanos());
+        }
         SortedMap<Long, Session> open = expiry.openSessions();
-        renewedNanos.keySet().retainAll(open.keySet());
-        expired.retainAll(open.keySet());
+        timers.retain(open.keySet());
         long now = host.nanos();
         for (Session session : open.values()) {
-            if (now - renewedNanos.computeIfAbsent(session.id(), first -> now) >= session.durationNanos()) {
-                expired.add(session.id());
+            if (timers.expires(session, now)) {
+                expiry.close(session, timers.token());
             }
-            if (expired.contains(session.id())) {
-                expiry.close(session, token);
-            }
+        }
+    }
+
+    /** Passes the timers of this node's last leadership on to a later leader. */
+    void leaderKnown(Ballot leader) {
+        if (!ledBallot.isNone() && leader.isAbove(ledBallot)) {
+            passTimersTo(leader.pid());
+        }
+    }
+
+    private void passTimersTo(long pid) {
+        SessionAges ages = timers.end(host.nanos());
+        if (!ages.ageNanos().isEmpty()) {
+            send(pid, ages);
         }
     }
 
     private boolean leads() {
         Lease lease = admissions.heldLease();
-        if (lease != null && lease.fencingToken() != token) {
-            token = lease.fencingToken();
-            renewedNanos.clear();
-            expired.clear();
+        if (lease != null && lease.fencingToken() != timers.token()) {
+            passTimersTo(settings.pid());
+            ledBallot = lease.ballot();
+            timers = new SessionTimers(lease.fencingToken(), state.tokenBefore(lease.fencingToken()));
         }
         return lease != null;
     }

@@ -15,7 +15,6 @@ import io.omnipaxos.log.Fingerprint;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.message.Envelope;
-import io.omnipaxos.message.LearningMessage;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.node.NodeEvent.Kind;
@@ -405,9 +404,9 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         if (passes && envelope.message() instanceof LeaderHeartbeat heartbeat) {
             view.received(heartbeat);
         }
-        if (passes && envelope.message() instanceof LearningMessage.SessionRenewal renewal) {
+        if (passes && PeerSessions.handles(envelope.message())) {
             if (envelope.to() == settings.pid() && envelope.clusterId().equals(settings.clusterId())) {
-                sessions.received(envelope.from(), renewal);
+                sessions.received(envelope.from(), envelope.message());
             }
             return false;
         }
@@ -616,6 +615,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
             observations.failedOver(changed.failover());
         }
         if (leader != null) {
+            sessions.leaderKnown(leader);
             handover.leaderKnown();
             askAgain(host.nanos());
         }

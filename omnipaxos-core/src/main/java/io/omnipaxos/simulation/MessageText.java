@@ -284,6 +284,11 @@ final class MessageText
     }
 
     @Override
+    public void sessionAges(long from, LearningMessage.SessionAges ages) {
+        text = "ages of sessions " + ages.ageNanos().keySet() + " under token " + ages.token();
+    }
+
+    @Override
     public void fetch(long from, LearningMessage.Fetch fetch) {
         UUID storage = fetch.storage();
         text = "fetch from " + fetch.nextIndex()

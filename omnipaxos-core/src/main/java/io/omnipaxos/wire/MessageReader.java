@@ -22,6 +22,7 @@ import io.omnipaxos.message.LearningMessage.Fingerprints;
 import io.omnipaxos.message.LearningMessage.Handshake;
 import io.omnipaxos.message.LearningMessage.Introduction;
 import io.omnipaxos.message.LearningMessage.IntroductionAnswer;
+import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
 import io.omnipaxos.message.LearningMessage.SnapshotPiece;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
@@ -184,6 +185,7 @@ public final class MessageReader {
             case "sessionRenewal" ->
                 new SessionRenewal(
                         in.number("session"), in.number("sentNanos"), in.number("sentMillis"), in.flag("confirmed"));
+            case "sessionAges" -> new SessionAges(in.number("token"), in.numbered("ageNanos", CborReader::number));
             default -> throw new UnknownKindException(type);
         };
     }

@@ -378,4 +378,12 @@ public final class MessageWriter
                 .number("sentMillis", message.sentMillis())
                 .flag("confirmed", message.confirmed());
     }
+
+    @Override
+    public void sessionAges(long from, LearningMessage.SessionAges message) {
+        type("sessionAges");
+        out.number("token", message.token()).name("ageNanos").map();
+        message.ageNanos().forEach((session, age) -> out.number(session).number(age));
+        out.end();
+    }
 }

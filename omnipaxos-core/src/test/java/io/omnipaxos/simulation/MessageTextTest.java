@@ -155,6 +155,9 @@ class MessageTextTest {
         texts.put(new LearningMessage.Announcement("0.3.0", 2, 2, false, 1, 0), "supports feature level 2");
         texts.put(new LearningMessage.SessionRenewal(7, 1, 1, false), "renew session 7");
         texts.put(
+                new LearningMessage.SessionAges(3, new TreeMap<>(Map.of(7L, 1L))),
+                "ages of sessions [7] under token 3");
+        texts.put(
                 new Fetch(6, 9, 400, STORAGE),
                 "fetch from 6, snapshot up to 9 from byte 400, to join with storage 7a7a");
         texts.put(

@@ -232,11 +232,11 @@ enum Mutation {
     REFUSED_THOUGH_PROPOSED("node/PendingAppends", "if (byOther || pending.proposals > 1) {", "if (false) {"),
 
     // names and locks
-    SESSION_EXPIRED_EARLY("node/PeerSessions", ">= session.durationNanos()", ">= session.durationNanos() / 10 * 8"),
-    SESSION_RENEWAL_NOT_RECORDED("node/PeerSessions", "renewedNanos.put(session, host.nanos());", ""),
-    SESSION_RENEWED_AFTER_ITS_EXPIRY("node/PeerSessions", "!leads() || expired.contains(session)", "!leads()"),
+    SESSION_EXPIRED_EARLY("node/SessionTimers", ">= session.durationNanos()", ">= session.durationNanos() / 10 * 8"),
+    SESSION_RENEWAL_NOT_RECORDED("node/PeerSessions", "timers.renewed(session, host.nanos());", ""),
+    SESSION_RENEWED_AFTER_ITS_EXPIRY("node/PeerSessions", "!leads() || timers.refuses(session)", "!leads()"),
     SESSION_RENEWED_WITHOUT_A_LEADER_LEASE(
-            "node/PeerSessions", "!leads() || expired.contains(session)", "expired.contains(session)"),
+            "node/PeerSessions", "!leads() || timers.refuses(session)", "timers.refuses(session)"),
     SESSION_LEASE_COUNTED_FROM_THE_RESPONSE(
             "node/PeerSessions", "new ClockReading(message.sentNanos(), message.sentMillis())", "host.now()"),
     SESSION_NAME_RELEASED_BEFORE_THE_DRAIN(

@@ -63,6 +63,22 @@ class NamedLeadershipsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(doubles = {0.5, 2, 5})
+    void frequentHandoversDoNotDelayTheExpiryOfACrashedNode(double interval) {
+        cluster.start(numbered(6));
+
+        cluster.perform(ActionKind.CRASH, 1);
+        for (double passed = 0; passed < 7; passed += interval) {
+            simulation.leaders().forEach(leader -> cluster.perform(ActionKind.RESIGN, leader.pid()));
+            simulation.run(timeouts(interval));
+        }
+
+        assertThat(cluster.loads()).containsExactly(0, 3, 3);
+        assertThat(cluster.node(2).status().sessionsLost()).isZero();
+        assertThat(cluster.node(3).status().sessionsLost()).isZero();
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void shutdownWaitsForWorkAndThenNobodyWaits(long leaving) {
         cluster.start(numbered(6));

@@ -7,6 +7,7 @@ import io.omnipaxos.message.LearningMessage.Announcement;
 import io.omnipaxos.message.LearningMessage.Handshake;
 import io.omnipaxos.message.LearningMessage.Introduction;
 import io.omnipaxos.message.LearningMessage.IntroductionAnswer;
+import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
 import io.omnipaxos.message.LeaseMessage;
 import io.omnipaxos.message.Message;
@@ -38,6 +39,7 @@ public enum Lane {
             NotAccepted.class,
             Announcement.class,
             SessionRenewal.class,
+            SessionAges.class,
             Introduction.class,
             IntroductionAnswer.class,
             Acquaintances.class,

@@ -5,6 +5,7 @@ import io.omnipaxos.log.StopSign;
 import io.omnipaxos.message.LearningMessage.Decided;
 import io.omnipaxos.message.LearningMessage.Fingerprints;
 import io.omnipaxos.message.LearningMessage.Handshake;
+import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SnapshotPiece;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage.AcceptDecide;
@@ -29,6 +30,7 @@ public final class MessageSize {
     private static final int MEMBER = 64;
 
     private static final int FINGERPRINT = 64;
+    private static final int SESSION_AGE = 18;
 
     private MessageSize() {}
 
@@ -64,6 +66,9 @@ public final class MessageSize {
         }
         if (message instanceof Fingerprints fingerprints) {
             return MESSAGE + (long) FINGERPRINT * fingerprints.fingerprints().size();
+        }
+        if (message instanceof SessionAges ages) {
+            return MESSAGE + (long) SESSION_AGE * ages.ageNanos().size();
         }
         return MESSAGE;
     }

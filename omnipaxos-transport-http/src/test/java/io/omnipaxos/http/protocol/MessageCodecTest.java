@@ -176,6 +176,7 @@ class MessageCodecTest {
                         "keepAliveReply",
                         "announcement",
                         "sessionRenewal",
+                        "sessionAges",
                         "leaderHeartbeat",
                         "heartbeatAnswer",
                         "released",

@@ -128,7 +128,9 @@ final class RandomMessages {
             return List.copyOf(values);
         }
         if (type instanceof ParameterizedType map && map.getRawType() == SortedMap.class) {
-            return configuration().storages();
+            SortedMap<Long, Object> values = new TreeMap<>();
+            configuration().storages().keySet().forEach(key -> values.put(key, value(map.getActualTypeArguments()[1])));
+            return values;
         }
         if (type instanceof Class<?> kind && kind.isRecord()) {
             return record(kind);

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
+import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,6 +58,17 @@ class RecordedMessagesTest {
                     .isEqualTo(recorded.get("question for the members"));
             assertThat(release.passOnMembers(members.encode(RecordedMessages.answer())))
                     .isEqualTo(recorded.get("answer with the members"));
+        }
+    }
+
+    @Test
+    void theReleaseIgnoresNewerKindsOfMessages() throws Exception {
+        try (ReleasedNode release = new ReleasedNode(version)) {
+            for (Message newer : List.<Message>of(new SessionAges(3, new TreeMap<>(Map.of(2L, 1L))))) {
+                byte[] understood = release.passOnMessages(codec.encode(RecordedMessages.batchOf(newer)));
+
+                assertThat(codec.decode(understood).envelopes()).isEmpty();
+            }
         }
     }
 
