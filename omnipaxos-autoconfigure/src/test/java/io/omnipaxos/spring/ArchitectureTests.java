@@ -10,20 +10,23 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-@AnalyzeClasses(packages = "io.omnipaxos.spring", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = {"io.omnipaxos.spring", "io.omnipaxos.internal"},
+        importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTests {
 
     /** The relocated HttpCore has cycles of its own. */
     @ArchTest
-    static final ArchRule packagesHaveNoCycles = slices().matching("io.omnipaxos.spring.(**)")
+    static final ArchRule packagesHaveNoCycles = slices().matching("io.omnipaxos.(**)")
             .should()
             .beFreeOfCycles()
             .ignoreDependency(resideInAPackage("io.omnipaxos.spring.http.core5.."), alwaysTrue());
 
+    /** The failure analyzers describe the properties, and no class depends on them. */
     @ArchTest
     static final ArchRule onlyConfigurationKnowsEverything = noClasses()
             .that()
-            .resideOutsideOfPackage("io.omnipaxos.spring.autoconfigure")
+            .resideOutsideOfPackages("io.omnipaxos.spring.autoconfigure", "io.omnipaxos.internal.diagnostics")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.omnipaxos.spring.autoconfigure");

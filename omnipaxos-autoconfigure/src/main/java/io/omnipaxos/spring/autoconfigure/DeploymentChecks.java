@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.validation.MisplacedProperties;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.OmniPaxosStartupException;
@@ -46,7 +47,7 @@ final class DeploymentChecks {
         boolean isSingleNode =
                 node.configuration().nodes().size() == 1 && !PeerAddressChecks.hasPeers(connectionDetails);
         boolean isUnconfirmed = isSingleNode && allowsSingleNode == null;
-        MisplacedProperties misplaced = new MisplacedProperties(context.getEnvironment());
+        MisplacedProperties misplaced = new MisplacedProperties(context.getEnvironment(), OmniPaxosProperties.class);
         var faults = Stream.of(
                         isUnconfirmed ? misplaced.singleNodeFault() : Optional.<StartupFault>empty(),
                         isSingleNode ? SingleNodeChecks.fault(allowsSingleNode) : Optional.<StartupFault>empty(),

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.validation.MisplacedProperties;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.binding.BoundValues;
 import io.omnipaxos.spring.binding.ForeignPeerVariables;
@@ -64,7 +65,7 @@ public final class OmniPaxosAutoConfiguration {
 
     @Bean
     DerivedSettings omniPaxosDerivedSettings(OmniPaxosProperties properties, Environment environment) {
-        new MisplacedProperties(environment).warn();
+        new MisplacedProperties(environment, OmniPaxosProperties.class).warn();
         return new DerivedSettings(properties);
     }
 

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.tls.LeaderTls;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.guard.LeaderOnlyRules;
@@ -76,7 +77,8 @@ public final class OmniPaxosMvcAutoConfiguration {
                         properties.transport().connectTimeout(),
                         properties.routing().responseTimeout(),
                         properties.routing().maxConnections()),
-                LeaderTls.of(properties, bundles));
+                LeaderTls.of(
+                        properties.routing().sslBundle(), properties.transport().sslBundle(), bundles));
     }
 
     @Bean
@@ -88,7 +90,10 @@ public final class OmniPaxosMvcAutoConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<SslBundles> bundles,
             ConfigurableBeanFactory beanFactory) {
-        LeaderTls.check(omniPaxosDerivedSettings.properties(), bundles);
+        OmniPaxosProperties properties = omniPaxosDerivedSettings.properties();
+        if (properties.enabled()) {
+            LeaderTls.check(properties.routing().sslBundle(), bundles);
+        }
         return new LeaderRouting(
                 omniPaxosLeaderOnlyRules,
                 omniPaxosLeaderAddress,

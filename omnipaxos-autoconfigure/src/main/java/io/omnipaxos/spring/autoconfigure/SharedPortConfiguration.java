@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.tls.SharedPortCertificates;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.transport.FrameHandler;
 import io.omnipaxos.spring.transport.PeerFilter;

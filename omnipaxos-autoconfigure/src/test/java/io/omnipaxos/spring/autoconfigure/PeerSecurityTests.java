@@ -3,6 +3,8 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.http.Certificates;
+import io.omnipaxos.internal.diagnostics.OmniPaxosStartupFailureAnalyzer;
+import io.omnipaxos.internal.tls.BundledTls;
 import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.transport.PeerSecurity;

@@ -3,6 +3,8 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.omnipaxos.internal.diagnostics.OmniPaxosStartupFailureAnalyzer;
+import io.omnipaxos.internal.diagnostics.StorageFailureAnalyzer;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.FreePorts;

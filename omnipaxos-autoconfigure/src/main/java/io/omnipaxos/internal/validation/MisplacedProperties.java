@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.validation;
 
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.binding.PropertyBinder;
@@ -21,7 +21,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Finds and reports known properties that Spring Boot ignores because of their prefix or separators. */
-final class MisplacedProperties {
+public final class MisplacedProperties {
 
     private static final Logger LOG = LoggerFactory.getLogger(MisplacedProperties.class);
 
@@ -38,8 +38,9 @@ final class MisplacedProperties {
 
     private final List<MisplacedProperty> found;
 
-    MisplacedProperties(Environment environment) {
-        List<Setting> settings = settings(environment);
+    /** Searches the environment for the components of a properties record. */
+    public MisplacedProperties(Environment environment, Class<? extends Record> properties) {
+        List<Setting> settings = settings(environment, new KnownProperties(properties));
         Set<String> referenced = new HashSet<>();
         settings.forEach(setting -> setting.placeholders().forEach(referenced::add));
         Set<String> seen = new HashSet<>();
@@ -51,12 +52,12 @@ final class MisplacedProperties {
     }
 
     /** Logs the names only, because a value may be a secret. */
-    void warn() {
+    public void warn() {
         found.forEach(property -> LOG.warn("{}", property.description()));
     }
 
     /** Checks a node that has no peers and is not confirmed as a single node. */
-    Optional<StartupFault> singleNodeFault() {
+    public Optional<StartupFault> singleNodeFault() {
         return formingCluster()
                 .filter(MisplacedProperty::hasReservedPrefix)
                 .findFirst()
@@ -64,7 +65,7 @@ final class MisplacedProperties {
     }
 
     /** Warns for such a node if it has no {@link #singleNodeFault()}. */
-    void warnAboutSingleNode() {
+    public void warnAboutSingleNode() {
         formingCluster()
                 .findFirst()
                 .ifPresent(property -> LOG.warn(
@@ -107,12 +108,12 @@ final class MisplacedProperties {
     }
 
     /** Returns the settings that end with a known name, in order of precedence. */
-    private static List<Setting> settings(Environment environment) {
+    private static List<Setting> settings(Environment environment, KnownProperties known) {
         List<Setting> settings = new ArrayList<>();
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source.getUnderlyingSource() instanceof EnumerablePropertySource<?> properties) {
                 for (String written : properties.getPropertyNames()) {
-                    KnownProperties.recognize(written)
+                    known.recognize(written)
                             .filter(match -> !OF_SPRING_BOOT
                                     .matcher(match.prefix() + match.name())
                                     .matches())

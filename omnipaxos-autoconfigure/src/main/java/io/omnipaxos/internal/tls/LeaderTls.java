@@ -1,17 +1,18 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.tls;
 
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.http.ClientTls;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
 
 /** TLS with which requests are forwarded to a leader at an https URL. */
-final class LeaderTls {
+public final class LeaderTls {
 
     private static final String PROPERTY = "omnipaxos.routing.ssl-bundle";
 
@@ -22,9 +23,8 @@ final class LeaderTls {
      *
      * @throws OmniPaxosStartupException if not
      */
-    static void check(OmniPaxosProperties properties, ObjectProvider<SslBundles> present) {
-        String own = properties.routing().sslBundle();
-        if (own == null || !properties.enabled()) {
+    public static void check(@Nullable String own, ObjectProvider<SslBundles> present) {
+        if (own == null) {
             return;
         }
         SslBundles bundles = present.getIfAvailable();
@@ -40,9 +40,9 @@ final class LeaderTls {
      * With the bundle as it is at each connect, so that certificates may be renewed; without one, with what the JVM
      * trusts.
      */
-    static Supplier<ClientTls> of(OmniPaxosProperties properties, ObjectProvider<SslBundles> bundles) {
-        String own = properties.routing().sslBundle();
-        String name = own != null ? own : properties.transport().sslBundle();
+    public static Supplier<ClientTls> of(
+            @Nullable String own, @Nullable String ofPeers, ObjectProvider<SslBundles> bundles) {
+        String name = own != null ? own : ofPeers;
         return name == null
                 ? ClientTls::ofTheJvm
                 : () -> tls(bundles.getObject().getBundle(name));

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.diagnostics;
 
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -8,7 +8,7 @@ import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** Shows every fault with what to do about it. */
-final class OmniPaxosStartupFailureAnalyzer extends AbstractFailureAnalyzer<OmniPaxosStartupException> {
+public final class OmniPaxosStartupFailureAnalyzer extends AbstractFailureAnalyzer<OmniPaxosStartupException> {
 
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, OmniPaxosStartupException cause) {

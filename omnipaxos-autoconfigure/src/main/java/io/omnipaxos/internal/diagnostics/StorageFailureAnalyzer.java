@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.diagnostics;
 
 import io.omnipaxos.spring.redis.RedisStorageException;
 import io.omnipaxos.storage.EntriesTooLargeException;
@@ -7,7 +7,7 @@ import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** Shows why the storage could not be opened. */
-final class StorageFailureAnalyzer extends AbstractFailureAnalyzer<StorageException> {
+public final class StorageFailureAnalyzer extends AbstractFailureAnalyzer<StorageException> {
 
     private static final String OWNER =
             "If it is in use, this node is already running, or another one has the same pid: stop the other"

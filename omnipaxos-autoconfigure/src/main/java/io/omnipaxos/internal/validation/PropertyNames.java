@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.validation;
 
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -9,9 +9,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 
 /** Names of properties as people write them: {@code omnipaxos.transport.shared-secret}. */
-final class PropertyNames {
+public final class PropertyNames {
 
-    static final String PREFIX = "omnipaxos";
+    public static final String PREFIX = "omnipaxos";
 
     /** A key that needs no brackets. */
     private static final String INDEX = "\\[([A-Za-z0-9-]+)]";
@@ -19,22 +19,22 @@ final class PropertyNames {
     private PropertyNames() {}
 
     /** The name of a field that a check rejected, as in {@code peers[2]} and {@code transport.sharedSecret}. */
-    static String ofField(String field) {
+    public static String ofField(String field) {
         return PREFIX + "." + DataObjectPropertyName.toDashedForm(field).replaceAll(INDEX, ".$1");
     }
 
     /** Keys of peers are numbers, which the binder puts into brackets. */
-    static String ofName(ConfigurationPropertyName name) {
+    public static String ofName(ConfigurationPropertyName name) {
         return name.toString().replaceAll(INDEX, ".$1");
     }
 
-    static boolean isSecret(String name) {
+    public static boolean isSecret(String name) {
         return name.contains("secret");
     }
 
     /** What can be written in place of the last element of a name: its group and the names in it, all if there is no such group. */
-    static String choice(ConfigurationPropertyName unknown) {
-        Class<?> group = OmniPaxosProperties.class;
+    public static String choice(Class<? extends Record> root, ConfigurationPropertyName unknown) {
+        Class<?> group = root;
         String name = PREFIX;
         for (int index = 1; index < unknown.getNumberOfElements() - 1; index++) {
             Class<?> inner = group(group, unknown.getElement(index, Form.DASHED));
@@ -47,7 +47,7 @@ final class PropertyNames {
         return "below " + name + " there are " + String.join(", ", names(group));
     }
 
-    static List<String> names(Class<?> group) {
+    public static List<String> names(Class<?> group) {
         return Arrays.stream(group.getRecordComponents())
                 .map(component -> DataObjectPropertyName.toDashedForm(component.getName()))
                 .toList();

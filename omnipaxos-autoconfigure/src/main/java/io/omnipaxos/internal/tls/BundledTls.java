@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.tls;
 
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -22,7 +22,7 @@ import org.springframework.boot.ssl.SslOptions;
  * Takes key and trust of mutual TLS from an SSL bundle, and follows the bundle when it is renewed. A renewal that cannot
  * be used changes nothing, and is told in the log.
  */
-final class BundledTls {
+public final class BundledTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(BundledTls.class);
     private static final String PROPERTY = "omnipaxos.transport.ssl-bundle";
@@ -38,7 +38,7 @@ final class BundledTls {
      *
      * @throws OmniPaxosStartupException if there is none, or it does not serve for mutual TLS
      */
-    static PeerTls of(String name, @Nullable SslBundles bundles) {
+    public static PeerTls of(String name, @Nullable SslBundles bundles) {
         BundledTls bundled = new BundledTls(name);
         List<String> known = bundles == null ? List.of() : bundles.getBundleNames();
         if (bundles == null || !known.contains(name)) {

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.tls;
 
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.OmniPaxosStartupException;
@@ -20,7 +20,7 @@ import org.springframework.core.env.Environment;
  * Looks at the TLS of the web server that serves peers as well, after everybody has set it: where only certificates prove
  * who a peer is, it has to ask for them. Changes nothing.
  */
-final class SharedPortCertificates
+public final class SharedPortCertificates
         implements WebServerFactoryCustomizer<AbstractConfigurableWebServerFactory>, Ordered {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedPortCertificates.class);
@@ -29,7 +29,7 @@ final class SharedPortCertificates
     private final OmniPaxosConnectionDetails connectionDetails;
     private final Environment environment;
 
-    SharedPortCertificates(
+    public SharedPortCertificates(
             PeerSecurity security, OmniPaxosConnectionDetails connectionDetails, Environment environment) {
         this.security = security;
         this.connectionDetails = connectionDetails;

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.diagnostics;
 
 import io.omnipaxos.backup.RestoreException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.validation;
 
 import io.omnipaxos.spring.StartupFault;
 import java.util.regex.Pattern;

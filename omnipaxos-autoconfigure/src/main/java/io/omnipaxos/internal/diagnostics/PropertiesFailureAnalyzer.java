@@ -1,5 +1,8 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.diagnostics;
 
+import io.omnipaxos.internal.validation.KnownProperties;
+import io.omnipaxos.internal.validation.PropertyNames;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
 import io.omnipaxos.spring.binding.PropertyText;
 import java.time.Duration;
 import java.util.Arrays;
@@ -27,7 +30,7 @@ import org.springframework.validation.ObjectError;
  * Shows what is wrong with properties: their names and values as they were written, where that was, and what to write
  * instead. Ahead of Spring Boot's analyzers, which show fields and their Java values.
  */
-final class PropertiesFailureAnalyzer extends AbstractFailureAnalyzer<ConfigurationPropertiesBindException>
+public final class PropertiesFailureAnalyzer extends AbstractFailureAnalyzer<ConfigurationPropertiesBindException>
         implements Ordered {
 
     @Override
@@ -91,10 +94,11 @@ final class PropertiesFailureAnalyzer extends AbstractFailureAnalyzer<Configurat
 
     private static String unknown(ConfigurationProperty property) {
         String name = property.getName().toString();
-        String advice = KnownProperties.recognize(name)
+        String advice = new KnownProperties(OmniPaxosProperties.class)
+                .recognize(name)
                 .filter(match -> !match.prefix().isEmpty())
                 .map(match -> "it is called " + match.name())
-                .orElseGet(() -> PropertyNames.choice(property.getName()));
+                .orElseGet(() -> PropertyNames.choice(OmniPaxosProperties.class, property.getName()));
         return describe(name, property.getValue(), property, "is not an OmniPaxos property; " + advice);
     }
 

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.tls;
 
 import java.net.Socket;
 import java.security.GeneralSecurityException;

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.diagnostics;
 
 import io.omnipaxos.spring.transport.PeerPortException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;

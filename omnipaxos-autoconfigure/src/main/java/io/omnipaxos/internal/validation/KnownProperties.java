@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.validation;
 
 import java.lang.reflect.RecordComponent;
 import java.util.HashMap;
@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
-/** Recognizes the names of {@link OmniPaxosProperties} after any prefix, regardless of case and separators. */
-final class KnownProperties {
+/** Recognizes the names of the {@code omnipaxos} properties after any prefix, regardless of case and separators. */
+public final class KnownProperties {
 
     /** Splits a name at the last {@code omnipaxos}. */
     private static final Pattern NAME = Pattern.compile("(?i)(.*)omni[-._]?paxos(.+)");
@@ -19,13 +19,12 @@ final class KnownProperties {
     private static final Pattern SEPARATOR = Pattern.compile("[^a-z0-9]+");
 
     /** By the letters and digits of the name below {@code omnipaxos}. */
-    private static final Map<String, Property> PROPERTIES = new HashMap<>();
+    private final Map<String, Property> properties = new HashMap<>();
 
-    static {
-        addProperties("", OmniPaxosProperties.class);
+    /** Reads the names from the components of a properties record. */
+    public KnownProperties(Class<? extends Record> root) {
+        addProperties("", root);
     }
-
-    private KnownProperties() {}
 
     /**
      * A recognized name.
@@ -33,11 +32,11 @@ final class KnownProperties {
      * @param prefix what precedes {@code omnipaxos}, in lower case and with dots as separators; empty or ends with a dot
      * @param name the correct name
      */
-    record Match(String prefix, String name) {}
+    public record Match(String prefix, String name) {}
 
     private record Property(String name, Class<?> type) {}
 
-    static Optional<Match> recognize(String written) {
+    public Optional<Match> recognize(String written) {
         Matcher parts = NAME.matcher(written);
         if (!parts.matches()) {
             return Optional.empty();
@@ -54,9 +53,9 @@ final class KnownProperties {
         return SEPARATOR.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("");
     }
 
-    private static Optional<String> correctName(String written) {
+    private Optional<String> correctName(String written) {
         for (int end = written.length(); end > 0; end--) {
-            Property property = PROPERTIES.get(written.substring(0, end));
+            Property property = properties.get(written.substring(0, end));
             if (property != null) {
                 return withKey(property, written.substring(end));
             }
@@ -76,13 +75,13 @@ final class KnownProperties {
                 : Optional.empty();
     }
 
-    private static void addProperties(String path, Class<?> group) {
+    private void addProperties(String path, Class<?> group) {
         for (RecordComponent component : group.getRecordComponents()) {
             String name = path + "." + DataObjectPropertyName.toDashedForm(component.getName());
             if (component.getType().isRecord()) {
                 addProperties(name, component.getType());
             } else {
-                PROPERTIES.put(lettersAndDigits(name), new Property(name, component.getType()));
+                properties.put(lettersAndDigits(name), new Property(name, component.getType()));
             }
         }
     }

@@ -1,7 +1,9 @@
-package io.omnipaxos.spring.autoconfigure;
+package io.omnipaxos.internal.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.diagnostics.PropertiesFailureAnalyzer;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
