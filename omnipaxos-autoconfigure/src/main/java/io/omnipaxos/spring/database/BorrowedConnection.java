@@ -32,13 +32,8 @@ final class BorrowedConnection {
     private final boolean autoCommit;
     private final boolean readsUncommitted;
     private final ServerSidePrepare serverSidePrepare;
-
-    /** Whether the driver cancels a statement with a command that may reach another server; see {@link LockWaits}. */
-    private final boolean cancelsByNumber;
-
-    /** Whether it does so too when it aborts a connection whose statement is running. */
-    private final boolean abortsByNumber;
-
+    private final Platform platform;
+    private final String driverName;
     private final @Nullable String restoreLockWaits;
     private volatile @Nullable Statement running;
     private volatile boolean hasWritten;
@@ -68,9 +63,9 @@ final class BorrowedConnection {
         }
         this.serverSidePrepare = ServerSidePrepare.of(connection);
         DatabaseMetaData metaData = connection.getMetaData();
-        this.cancelsByNumber = Platform.of(metaData.getDatabaseProductName()) == Platform.MYSQL;
-        this.abortsByNumber = String.valueOf(metaData.getDriverName()).contains("MariaDB");
-        this.restoreLockWaits = cancelsByNumber ? LockWaits.limit(connection, timeout) : null;
+        this.platform = Platform.of(metaData.getDatabaseProductName());
+        this.driverName = String.valueOf(metaData.getDriverName());
+        this.restoreLockWaits = platform.cancelsByNumber() ? LockWaits.limit(connection, timeout) : null;
     }
 
     /** Takes over a connection, and closes it if it cannot be prepared. */
@@ -133,7 +128,7 @@ final class BorrowedConnection {
     void cancel() {
         Statement statement = running;
         try {
-            if (statement != null && !cancelsByNumber) {
+            if (statement != null && !platform.cancelsByNumber()) {
                 statement.cancel();
             }
         } catch (SQLException | RuntimeException failure) {
@@ -143,7 +138,7 @@ final class BorrowedConnection {
 
     /** Closes the physical connection, so that no pool hands it out again. A demoted primary passes every validation. */
     void evict() {
-        if (abortsByNumber) {
+        if (platform.abortsByNumber(driverName)) {
             // The network timeout ends the running statement.
             synchronized (this) {
                 abort();

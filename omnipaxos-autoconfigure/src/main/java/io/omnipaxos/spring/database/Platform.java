@@ -96,6 +96,16 @@ enum Platform {
         return !"00000".equals(warning.getSQLState());
     }
 
+    /** Returns whether the driver cancels a statement with a command that may reach another server; see {@link LockWaits}. */
+    boolean cancelsByNumber() {
+        return this == MYSQL;
+    }
+
+    /** Returns whether the driver also sends that command when it aborts a connection whose statement is running. */
+    boolean abortsByNumber(String driverName) {
+        return this == MYSQL && driverName.contains("MariaDB");
+    }
+
     String script() {
         return "io/omnipaxos/spring/database/schema-" + name().toLowerCase(Locale.ROOT) + ".sql";
     }

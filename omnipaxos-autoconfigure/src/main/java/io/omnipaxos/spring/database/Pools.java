@@ -85,7 +85,8 @@ final class Pools {
         return type != null && type.isInstance(dataSource);
     }
 
-    private static @Nullable Class<?> load(String typeName) {
+    /** Returns a type of an optional pool or driver, or null if it is absent. */
+    static @Nullable Class<?> load(String typeName) {
         ClassLoader loader = Pools.class.getClassLoader();
         return ClassUtils.isPresent(typeName, loader) ? ClassUtils.resolveClassName(typeName, loader) : null;
     }

@@ -23,11 +23,10 @@ final class ServerSidePrepare {
     }
 
     static ServerSidePrepare of(Connection connection) throws SQLException {
-        ClassLoader loader = ServerSidePrepare.class.getClassLoader();
-        if (!ClassUtils.isPresent(STATEMENT_TYPE, loader)) {
+        Class<?> type = Pools.load(STATEMENT_TYPE);
+        if (type == null) {
             return new ServerSidePrepare(null);
         }
-        Class<?> type = ClassUtils.resolveClassName(STATEMENT_TYPE, loader);
         try (Statement statement = connection.createStatement()) {
             return new ServerSidePrepare(
                     statement.isWrapperFor(type) ? ClassUtils.getMethod(type, "setPrepareThreshold", int.class) : null);
