@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class Registers implements StateMachine {
 
     private final long pid;
     private final LongFunction<@Nullable Invariants> checks;
+    private final LongConsumer applying;
     private final Storage storage;
     private final int filling;
     private final Consumer<Supplier<String>> told;
@@ -33,6 +35,7 @@ final class Registers implements StateMachine {
 
     /**
      * @param checks returns the checks that cover an index, or null
+     * @param applying told of the index of each command
      * @param storage of the node
      * @param filling bytes that make snapshots as long as is wanted
      * @param told what happens here, in words
@@ -40,11 +43,13 @@ final class Registers implements StateMachine {
     Registers(
             long pid,
             LongFunction<@Nullable Invariants> checks,
+            LongConsumer applying,
             Storage storage,
             int filling,
             Consumer<Supplier<String>> told) {
         this.pid = pid;
         this.checks = checks;
+        this.applying = applying;
         this.storage = storage;
         this.filling = filling;
         this.told = told;
@@ -71,6 +76,7 @@ final class Registers implements StateMachine {
     @Override
     public byte[] apply(long appliedIndex, Command command) {
         Operation operation = Operation.of(command.payload());
+        applying.accept(appliedIndex);
         index = appliedIndex;
         digest = (digest * 1_000_003 + operation.number()) * 31 + appliedIndex;
         Invariants invariants = checks.apply(index);

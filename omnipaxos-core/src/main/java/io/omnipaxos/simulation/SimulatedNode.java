@@ -49,6 +49,7 @@ public final class SimulatedNode {
             SimulatedNetwork network,
             ClusterHistories histories,
             Grants grants,
+            Durability durability,
             Transcript transcript,
             Elections elections,
             SimulatedApplication.Factory applications) {}
@@ -205,6 +206,7 @@ public final class SimulatedNode {
         try {
             storage = new WatchedStorage(disk.open(host), watcher(host));
             acknowledged.found(pid(), storage.state());
+            parts.durability().opened(pid(), durableState(), settings.configuration());
             enter(parts.histories().observe(pid(), storage), storage, host);
         } catch (StorageException refused) {
             disk.crash(parts.timeline().now(), false);
@@ -220,7 +222,7 @@ public final class SimulatedNode {
         lastTold = storage.state().membership();
         Consumer<Supplier<String>> told = words -> tell(host, words);
         told.accept(() -> "starts with storage " + MessageText.of(identity));
-        Registers registers = new Registers(pid(), this::checksAt, storage, filling, told);
+        Registers registers = new Registers(pid(), this::checksAt, this::usesEntry, storage, filling, told);
         SimulatedTransport transport = new SimulatedTransport(pid(), host, parts.network());
         SimulatedApplication application = parts.applications().of(host);
         applications.add(application);
@@ -242,7 +244,15 @@ public final class SimulatedNode {
             cluster.invariants().published(pid(), lease, clock);
         }
         if (lease != null) {
+            usesEntry(lease.fencingToken());
             parts.histories().leads(pid(), cluster, lease, registers());
+        }
+    }
+
+    private void usesEntry(long index) {
+        // A survivor applies the uncommitted end of its log when it recovers the cluster.
+        if (present().node().settings().bootstrap().survivor() == null) {
+            parts.durability().usesEntry(pid(), index, durableState());
         }
     }
 
@@ -270,6 +280,7 @@ public final class SimulatedNode {
 
     /** Tells of what is written, once it is: a process that ends before has not done it. */
     private WatchedStorage.Watcher watcher(SimulatedHost host) {
+        ClusterConfiguration initial = settings.configuration();
         return new WatchedStorage.Watcher() {
             @Override
             public void writes(WriteBatch batch) {
@@ -287,7 +298,10 @@ public final class SimulatedNode {
             @Override
             public void wrote(WriteBatch batch, Storage storage) {
                 tellOf(batch, host);
-                host.whenReached(acknowledged::done);
+                host.whenReached(() -> {
+                    acknowledged.done();
+                    parts.durability().stored(pid(), durableState(), initial);
+                });
                 ClusterHistories.Cluster current = parts.histories().observe(pid(), storage);
                 if (current == null || !current.equals(cluster)) {
                     enter(current, storage, host);

@@ -1,6 +1,7 @@
 package io.omnipaxos.simulation;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.node.Elections;
 import io.omnipaxos.node.NodeSettings;
@@ -38,6 +39,7 @@ public final class Simulation {
     private final ClusterHistories histories = new ClusterHistories(invariants);
     private final Grants grants = new Grants(invariants);
     private final RestartWaits restartWaits = new RestartWaits(invariants);
+    private final Durability durability = new Durability(invariants);
     private final SimulatedNetwork network;
     private final Clients clients;
     private final Map<Long, SimulatedNode> nodes = new TreeMap<>();
@@ -71,8 +73,8 @@ public final class Simulation {
         this.network = new SimulatedNetwork(timeline, random.split(), settings.link(), traffic());
         this.clients = new Clients(timeline, random.split(), invariants, transcript, settings.drainNanos());
 
-        SimulatedNode.Parts parts =
-                new SimulatedNode.Parts(timeline, network, histories, grants, transcript, elections, applications);
+        SimulatedNode.Parts parts = new SimulatedNode.Parts(
+                timeline, network, histories, grants, durability, transcript, elections, applications);
         for (long pid = 1; pid <= settings.nodes() + settings.spares(); pid++) {
             add(parts, tuning.of(settings.of(pid)));
         }
@@ -114,7 +116,9 @@ public final class Simulation {
             @Override
             public void sent(Envelope envelope) {
                 grants.sent(envelope);
-                restartWaits.sent(envelope, node(envelope.from()).durableState(), timeline.now());
+                DurableState stored = node(envelope.from()).durableState();
+                restartWaits.sent(envelope, stored, timeline.now());
+                durability.sent(envelope, stored);
                 if (timeline.now() >= nextMinuteNanos) {
                     nextMinuteNanos = timeline.now() + Duration.ofMinutes(1).toNanos();
                     messagesBefore = network.messages();

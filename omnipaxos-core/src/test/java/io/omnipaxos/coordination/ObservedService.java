@@ -3,32 +3,33 @@ package io.omnipaxos.coordination;
 import io.omnipaxos.apply.Session;
 import io.omnipaxos.apply.SessionState;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.log.Command;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.SessionLog;
 import io.omnipaxos.node.SessionService;
 import io.omnipaxos.service.session.SessionTable;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
-/** A coordinator that reports each command that it appends, and its table after each command that it applies. */
-record ObservedService(Coordinator coordinator, Observer observer, Runnable appending, Predicate<Session> renewalIsLost)
-        implements SessionService {
+/** A coordinator whose table, appends and renewals pass through an observer. */
+record ObservedService(Coordinator coordinator, Observer observer) implements SessionService {
 
     interface Observer {
-        void applied(long index, SessionTable table);
+
+        SessionState started(SessionTable table);
+
+        CompletableFuture<Committed> append(SessionLog log, byte[] command);
+
+        void renew(SessionLog log, Session session, Consumer<Lease> confirmed);
+
+        boolean detach(boolean graceful);
     }
 
     @Override
     public SessionState start() {
-        return new State((SessionTable) coordinator.start(), observer);
+        return observer.started((SessionTable) coordinator.start());
     }
 
     @Override
@@ -48,7 +49,7 @@ record ObservedService(Coordinator coordinator, Observer observer, Runnable appe
 
     @Override
     public void attach(SessionLog log, NodeSettings settings, Host host) {
-        coordinator.attach(new Log(log, appending, renewalIsLost), settings, host);
+        coordinator.attach(new Log(log, observer), settings, host);
     }
 
     @Override
@@ -73,7 +74,7 @@ record ObservedService(Coordinator coordinator, Observer observer, Runnable appe
 
     @Override
     public boolean detach(boolean graceful) {
-        return coordinator.detach(graceful);
+        return observer.detach(graceful);
     }
 
     @Override
@@ -81,12 +82,11 @@ record ObservedService(Coordinator coordinator, Observer observer, Runnable appe
         return coordinator.boundTokens();
     }
 
-    private record Log(SessionLog log, Runnable appending, Predicate<Session> renewalIsLost) implements SessionLog {
+    private record Log(SessionLog log, Observer observer) implements SessionLog {
 
         @Override
         public CompletableFuture<Committed> append(int service, byte[] command) {
-            appending.run();
-            return log.append(service, command);
+            return observer.append(log, command);
         }
 
         @Override
@@ -111,59 +111,12 @@ record ObservedService(Coordinator coordinator, Observer observer, Runnable appe
 
         @Override
         public void renew(Session session, Consumer<Lease> confirmed) {
-            if (!renewalIsLost.test(session)) {
-                log.renew(session, confirmed);
-            }
+            observer.renew(log, session, confirmed);
         }
 
         @Override
         public boolean isLost(Session session) {
             return log.isLost(session);
-        }
-    }
-
-    private record State(SessionTable table, Observer observer) implements SessionState {
-
-        @Override
-        public byte[] apply(long index, Command command) {
-            byte[] result = table.apply(index, command);
-            observer.applied(index, table);
-            return result;
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return table.snapshot();
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            table.restore(source);
-        }
-
-        @Override
-        public long fingerprint() {
-            return table.fingerprint();
-        }
-
-        @Override
-        public SortedMap<Long, Session> sessions() {
-            return table.sessions();
-        }
-
-        @Override
-        public boolean isAssigned(long token) {
-            return table.isAssigned(token);
-        }
-
-        @Override
-        public byte[] closeCommand(long session, long wallMillis) {
-            return table.closeCommand(session, wallMillis);
-        }
-
-        @Override
-        public SessionState detached() {
-            return table.detached();
         }
     }
 }

@@ -85,7 +85,6 @@ public final class DatabaseSimulation {
             }
             String unsettled = workload.unsettled(pid -> true);
             require(unsettled == null, String.valueOf(unsettled));
-            workload.checkHistory();
         }
         return cluster.violations;
     }

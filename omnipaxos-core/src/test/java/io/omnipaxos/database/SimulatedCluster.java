@@ -2,6 +2,7 @@ package io.omnipaxos.database;
 
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.coordination.SessionClient;
 import io.omnipaxos.coordination.SessionWorkload;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
@@ -78,7 +79,13 @@ final class SimulatedCluster {
 
     /** Makes the replicas that start from now on use names and locks. */
     SessionWorkload runWorkload(long seed, long untilNanos) {
-        workload = new SessionWorkload(seed, time::now, untilNanos, 2 * SECOND, broken -> check(false, broken));
+        workload = new SessionWorkload(
+                seed,
+                time::now,
+                untilNanos,
+                2 * SECOND,
+                () -> guaranteed,
+                broken -> violations.add(broken + " at " + time.now() / 1_000_000 + " ms"));
         return workload;
     }
 
@@ -143,7 +150,7 @@ final class SimulatedCluster {
         /** The share of statements that reach the new primary although {@link #formerPrimary} is set. */
         double newPrimaryShare;
 
-        private final SessionWorkload.@Nullable Client process;
+        private final @Nullable SessionClient process;
         private boolean connected;
 
         Instance(int priority, double clockRate, int leaseSeconds, double drift) {

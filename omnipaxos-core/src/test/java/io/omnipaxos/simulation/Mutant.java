@@ -68,7 +68,8 @@ final class Mutant {
         }
     }
 
-    private static Map<Path, String> edited(Mutation mutation) throws IOException {
+    /** Returns the changed sources, and fails if the defect no longer fits them. */
+    static Map<Path, String> edited(Mutation mutation) throws IOException {
         Map<Path, String> sources = new TreeMap<>();
         String[] edits = mutation.edits();
         for (int i = 0; i < edits.length; i += 3) {

@@ -3,6 +3,7 @@ package io.omnipaxos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Tag;
@@ -25,9 +26,9 @@ class MutationTest {
 
     @ParameterizedTest
     @EnumSource
-    void fitsTheSources(Mutation mutation, @TempDir Path directory) {
+    void fitsTheSources(Mutation mutation) throws IOException {
         assumeTrue(isChosen(mutation));
-        assertThat(Mutant.of(mutation, directory)).isNotNull();
+        assertThat(Mutant.edited(mutation)).isNotEmpty();
     }
 
     @Tag("long")

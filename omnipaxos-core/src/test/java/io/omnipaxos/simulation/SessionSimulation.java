@@ -1,10 +1,14 @@
 package io.omnipaxos.simulation;
 
 import io.omnipaxos.apply.Service;
+import io.omnipaxos.coordination.SessionClient;
 import io.omnipaxos.coordination.SessionWorkload;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
@@ -15,13 +19,16 @@ public final class SessionSimulation {
     private static final Duration TIMEOUT = SimulationSettings.ELECTION_TIMEOUT;
     private static final int TIMEOUTS_TO_SETTLE = 80;
 
+    private final Random random;
     private final Scenario scenario;
     private final Simulation simulation;
     private final SessionWorkload workload;
 
     private SessionSimulation(long seed) {
-        scenario = Scenario.random(seed);
-        long end = scenario.plan().stream().mapToLong(Action::atMillis).max().orElse(0);
+        random = new Random(new SplittableRandom(seed).nextLong());
+        Scenario drawn = Scenario.random(seed);
+        long end = drawn.plan().stream().mapToLong(Action::atMillis).max().orElse(0);
+        scenario = withSessionFaults(drawn, end);
         simulation = new Simulation(
                 scenario.settings(), scenario.settings().election(), this::application, Simulation.NodeTuning.NONE);
         workload = new SessionWorkload(
@@ -29,7 +36,36 @@ public final class SessionSimulation {
                 () -> simulation.now().toNanos(),
                 TimeUnit.MILLISECONDS.toNanos(end),
                 TIMEOUT.toNanos(),
+                () -> true,
                 simulation.invariants()::broken);
+        workload.expiredByTheLeader();
+    }
+
+    /** Adds shutdowns with held locks, and nodes that catch up from a snapshot while their sessions last. */
+    private Scenario withSessionFaults(Scenario drawn, long endMillis) {
+        SimulationSettings settings = drawn.settings();
+        List<Action> plan = new ArrayList<>();
+        long span = 3 * TIMEOUT.toMillis();
+        for (int left = endMillis > 2 * span ? random.nextInt(4) : 0; left > 0; left--) {
+            long from = random.nextLong(span, endMillis - span);
+            long until = from + random.nextLong(span);
+            long pid = 1 + random.nextInt(settings.nodes());
+            if (random.nextBoolean()) {
+                plan.add(Action.at(from, ActionKind.SHUT_DOWN, pid));
+                plan.add(Action.at(until, ActionKind.START, pid));
+                continue;
+            }
+            for (long other = 1; other <= settings.nodes(); other++) {
+                if (other != pid) {
+                    plan.add(Action.at(from, ActionKind.CUT, other, pid));
+                    plan.add(Action.at((from + until) / 2, ActionKind.SNAPSHOT, other));
+                    plan.add(Action.at((from + 3 * until) / 4, ActionKind.SNAPSHOT, other));
+                    plan.add(Action.at(until, ActionKind.MEND, other, pid));
+                }
+            }
+        }
+        plan.addAll(drawn.plan());
+        return new Scenario(settings, plan);
     }
 
     /** Runs seeds, fails at the first one with a violation, and returns how often a name or lock was granted. */
@@ -64,14 +100,17 @@ public final class SessionSimulation {
         if (unsettled != null) {
             throw new Violation(unsettled + simulation.describe());
         }
-        workload.checkHistory();
+        if (simulation.scaled(TIMEOUT).equals(TIMEOUT)
+                && !RandomTimeouts.isFor(scenario.settings().seed())) {
+            new SingleFault(simulation, workload, random).inject();
+        }
         simulation.invariants().check();
         simulation.checkNodes();
         return workload.grants();
     }
 
     private SimulatedApplication application(SimulatedProcess process) {
-        SessionWorkload.Client client = workload.join(process);
+        SessionClient client = workload.join(process);
         return new SimulatedApplication() {
             @Override
             public List<Service> services() {

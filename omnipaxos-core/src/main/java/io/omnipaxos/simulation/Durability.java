@@ -1,0 +1,122 @@
+package io.omnipaxos.simulation;
+
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.effect.DurableState;
+import io.omnipaxos.effect.Membership;
+import io.omnipaxos.message.Envelope;
+import io.omnipaxos.message.LearningMessage;
+import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
+import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
+import io.omnipaxos.message.Message;
+import io.omnipaxos.message.ReplicationMessage;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Checks that nothing is sent, counted or applied that a power failure at this instant would lose. This finds a missing wait
+ * for the disk without the rare sequence of failures that would turn it into data loss.
+ */
+final class Durability {
+
+    private final Invariants invariants;
+
+    /** The highest index that each node has had on its disk, by round and pid. */
+    private final Map<Ballot, Map<Long, Long>> accepted = new HashMap<>();
+
+    private final Map<Ballot, Long> leaseNanos = new HashMap<>();
+
+    /** The highest index that a write quorum has had on its disks in one round. */
+    private long committed;
+
+    Durability(Invariants invariants) {
+        this.invariants = invariants;
+    }
+
+    /** Observes the state that a starting node finds, which may come from an earlier release. */
+    void opened(long pid, DurableState state, ClusterConfiguration initial) {
+        committed = Math.max(committed, state.decidedIndex());
+        stored(pid, state, initial);
+    }
+
+    /** Observes a completed write. */
+    void stored(long pid, DurableState state, ClusterConfiguration initial) {
+        // A restore or recovery begins a log with a snapshot.
+        committed = Math.max(committed, state.compactedIndex());
+        Map<Long, Long> indexes = accepted.computeIfAbsent(state.acceptedRound(), round -> new HashMap<>());
+        indexes.merge(pid, state.acceptedIndex(), Math::max);
+        Membership membership = state.membership();
+        ClusterConfiguration members = membership == null ? initial : membership.configuration();
+        if (members.id() == state.acceptedRound().configurationId()) {
+            long[] sorted = members.nodes().stream()
+                    .mapToLong(member -> indexes.getOrDefault(member, 0L))
+                    .sorted()
+                    .toArray();
+            committed =
+                    Math.max(committed, sorted[sorted.length - members.quorums().write()]);
+        }
+    }
+
+    /** Observes a node that applies a command, or leads under the token of this index. */
+    void usesEntry(long pid, long index, DurableState stored) {
+        if (index > committed || index > stored.acceptedIndex()) {
+            invariants.broken("node " + pid + " acts on index " + index + " before it is durable: a write quorum has "
+                    + committed + ", its own disk " + stored.acceptedIndex());
+        }
+    }
+
+    /** Observes a message, with the durable state of its sender. */
+    void sent(Envelope envelope, DurableState stored) {
+        if (envelope.message() instanceof LeaderHeartbeat heartbeat) {
+            leaseNanos.put(heartbeat.ballot(), heartbeat.leaseNanos());
+        }
+        if (!isBackedByTheDisk(envelope.from(), envelope.message(), stored)) {
+            invariants.broken(envelope + " is sent before it is durable: the disk has " + stored);
+        } else if (decidedIndex(envelope.message()) > committed) {
+            invariants.broken(envelope + " announces a decision before it is durable: a write quorum has " + committed);
+        }
+    }
+
+    private boolean isBackedByTheDisk(long pid, Message message, DurableState stored) {
+        if (message instanceof ReplicationMessage.Prepare prepare) {
+            return hasPromised(stored, prepare.ballot());
+        } else if (message instanceof ReplicationMessage.Promise promise) {
+            return hasPromised(stored, promise.ballot());
+        } else if (message instanceof ReplicationMessage.NotAccepted refusal) {
+            return hasPromised(stored, refusal.promise());
+        } else if (message instanceof ReplicationMessage.Accepted acknowledgement) {
+            return hasAccepted(pid, acknowledgement.ballot(), acknowledgement.acceptedIndex());
+        } else if (message instanceof HeartbeatAnswer answer) {
+            return hasAccepted(pid, answer.ballot(), answer.acceptedIndex())
+                    && (!answer.granted() || hasGranted(stored, answer.ballot()));
+        } else if (message instanceof LearningMessage.Fetch fetch) {
+            return fetch.nextIndex() - 1 <= stored.acceptedIndex();
+        }
+        return true;
+    }
+
+    private static boolean hasPromised(DurableState stored, Ballot ballot) {
+        return !ballot.isAbove(stored.promise());
+    }
+
+    private boolean hasGranted(DurableState stored, Ballot ballot) {
+        return hasPromised(stored, ballot) && stored.largestGrantNanos() >= leaseNanos.getOrDefault(ballot, 0L);
+    }
+
+    private boolean hasAccepted(long pid, Ballot round, long index) {
+        return index <= accepted.getOrDefault(round, Map.of()).getOrDefault(pid, 0L);
+    }
+
+    private static long decidedIndex(Message message) {
+        if (message instanceof LeaderHeartbeat heartbeat) {
+            return heartbeat.decidedIndex();
+        } else if (message instanceof ReplicationMessage.AcceptDecide accept) {
+            return accept.decidedIndex();
+        } else if (message instanceof ReplicationMessage.Decide decide) {
+            return decide.decidedIndex();
+        } else if (message instanceof ReplicationMessage.ReadIndexAnswer answer) {
+            return answer.index();
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,103 @@
+package io.omnipaxos.simulation;
+
+import static io.omnipaxos.simulation.Clusters.perform;
+import static io.omnipaxos.simulation.Clusters.timeouts;
+
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.coordination.SessionWorkload;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+
+/**
+ * One more fault in a cluster that has recovered from a random scenario. Unlike overlapping faults, it has a bounded cost: what
+ * must survive it, and how soon the cluster must react.
+ */
+record SingleFault(Simulation simulation, SessionWorkload workload, Random random) {
+
+    void inject() {
+        int kind = random.nextInt(6);
+        if (kind > 2) {
+            return;
+        }
+        // Messages that were delayed by earlier faults may still arrive.
+        simulation.run(timeouts(2));
+        if (simulation.leaders().isEmpty()) {
+            return;
+        }
+        SimulatedNode leader = simulation.leaders().get(0);
+        ClusterConfiguration configuration = leader.node().status().configuration();
+        List<SimulatedNode> members =
+                configuration.nodes().stream().map(simulation::node).toList();
+        boolean toleratesAFault = members.size() > configuration.quorums().read()
+                && members.size() > configuration.quorums().write()
+                && members.stream().allMatch(node -> node.node().status().withoutVote() == null);
+        if (!toleratesAFault) {
+            return;
+        }
+        SimulatedNode victim = random.nextBoolean() ? leader : members.get(random.nextInt(members.size()));
+        switch (kind) {
+            case 0 -> crash(victim, victim == leader);
+            case 1 -> stallBriefly(members, leader);
+            default -> stallForGood(victim, leader);
+        }
+    }
+
+    private void crash(SimulatedNode victim, boolean leads) {
+        Duration duration = workload.sessionDuration();
+        Map<Long, Long> sessions = workload.sessions();
+        sessions.keySet().removeIf(pid -> pid == victim.pid() || !simulation.isMember(pid));
+        victim.crash(true);
+        Duration failover = timeouts(leads ? 5 : 2);
+        simulation.run(duration.plus(failover));
+        require(
+                duration.compareTo(timeouts(leads ? 6 : 3)) < 0
+                        || workload.sessions().entrySet().containsAll(sessions.entrySet()),
+                "the crash of node " + victim.pid() + " costs another node its session");
+        await(() -> workload.namesAreHeldBy(pid -> true), 3, "the names of a crashed node do not move");
+    }
+
+    private void stallBriefly(List<SimulatedNode> members, SimulatedNode leader) {
+        members.stream()
+                .filter(node -> random.nextBoolean())
+                .forEach(node -> perform(
+                        simulation,
+                        ActionKind.STALL_DISK,
+                        node.pid(),
+                        timeouts(3).toMillis()));
+        for (int step = 0; step < 16; step++) {
+            simulation.clients().put(members.get(random.nextInt(members.size())));
+            simulation.run(timeouts(0.25));
+            require(leader.isLeader(), "a short stall of disks costs the leader its lease");
+        }
+    }
+
+    private void stallForGood(SimulatedNode victim, SimulatedNode leader) {
+        perform(simulation, ActionKind.STALL_DISK, victim.pid(), timeouts(100).toMillis());
+        simulation.clients().put(leader);
+        await(() -> !victim.node().leadership().isLeader(), 9.5, "a leader whose disk is stalled does not yield");
+        await(
+                () -> !victim.isLeader() && !simulation.leaders().isEmpty(),
+                6,
+                "no node takes over from a leader whose disk is stalled");
+        await(
+                () -> workload.namesAreHeldBy(pid -> pid != victim.pid()),
+                30,
+                "names stay on a node whose disk is stalled");
+    }
+
+    private void await(BooleanSupplier condition, double bound, String otherwise) {
+        for (double waited = 0; waited < bound && !condition.getAsBoolean(); waited += 0.5) {
+            simulation.run(timeouts(0.5));
+        }
+        require(condition.getAsBoolean(), otherwise);
+    }
+
+    private void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new Violation(otherwise + ", at " + simulation.now().toMillis() + " ms:" + simulation.describe());
+        }
+    }
+}
