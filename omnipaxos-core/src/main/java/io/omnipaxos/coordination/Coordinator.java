@@ -43,6 +43,7 @@ public final class Coordinator implements SessionService {
     private @Nullable Attachment attachment;
     private @Nullable SessionKeeper keeper;
     private boolean ticking;
+    private boolean stopping;
     private long highestToken;
     private long sessionsLost;
 
@@ -156,6 +157,7 @@ public final class Coordinator implements SessionService {
             attachment = started;
             keeper = new SessionKeeper(started, settings, this::table, new KeeperListener());
             ticking = false;
+            stopping = false;
             locks.attach(started);
             names.attach(started);
         }
@@ -186,6 +188,8 @@ public final class Coordinator implements SessionService {
     public CompletableFuture<Void> handOver() {
         synchronized (monitor) {
             names.stand(false);
+            stopping = true;
+            reportDrain();
             Attachment current = attachment;
             if (current == null || session() == null) {
                 return CompletableFuture.completedFuture(null);
@@ -288,7 +292,16 @@ public final class Coordinator implements SessionService {
             sessions.tick();
             names.tick(current);
             locks.tick(current);
+            reportDrain();
         });
+    }
+
+    private void reportDrain() {
+        if (stopping && attachment != null) {
+            SessionLease session = session();
+            boolean hasNames = session != null && table.names().loads().containsKey(session.id());
+            attachment.log.draining(hasNames || locks.isInUse());
+        }
     }
 
     private final class KeeperListener implements SessionKeeper.Listener {

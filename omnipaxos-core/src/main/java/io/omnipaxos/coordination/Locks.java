@@ -107,6 +107,11 @@ final class Locks implements FencedLocks {
         return calls;
     }
 
+    /** Returns whether a lock is being requested, held or released. */
+    boolean isInUse() {
+        return calls > 0 || !claims.isEmpty();
+    }
+
     void countHeld(int change) {
         held += change;
     }

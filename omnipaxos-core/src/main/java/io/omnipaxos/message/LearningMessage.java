@@ -39,6 +39,8 @@ public sealed interface LearningMessage extends Message {
 
         default void sessionAges(long from, SessionAges ages) {}
 
+        default void stopping(long from, Stopping stopping) {}
+
         void fetch(long from, Fetch fetch);
 
         void decided(long from, Decided decided);
@@ -292,6 +294,20 @@ public sealed interface LearningMessage extends Message {
         @Override
         public void accept(long from, Visitor visitor) {
             visitor.sessionAges(from, this);
+        }
+    }
+
+    /**
+     * The sender is shutting down. Repeated with each tick while the cluster has sessions, and handled by the node, outside the
+     * consensus protocol; releases up to 0.3.0 ignore it.
+     *
+     * @param draining whether the sender still needs the log for its names or locks
+     */
+    record Stopping(boolean draining) implements LearningMessage {
+
+        @Override
+        public void accept(long from, Visitor visitor) {
+            visitor.stopping(from, this);
         }
     }
 }

@@ -21,13 +21,23 @@ final class LeaderDrainWait {
     private long beganNanos;
 
     LeaderDrainWait(NodeSettings settings, Executor answers) {
-        this.noticeNanos = settings.tickInterval()
+        this.noticeNanos = noticeNanos(settings);
+        this.limitNanos = limitNanos(settings);
+        this.answers = answers;
+    }
+
+    /** Returns how long it may take to learn that another node is shutting down too. */
+    static long noticeNanos(NodeSettings settings) {
+        return settings.tickInterval()
                 .multipliedBy(settings.heartbeatTicks())
                 .plus(SIGNAL_SKEW)
                 .toNanos();
-        this.limitNanos = Math.max(
+    }
+
+    /** Returns how long a drain may take. */
+    static long limitNanos(NodeSettings settings) {
+        return Math.max(
                 settings.drainTimeout().toNanos(), settings.revokeTimeout().toNanos());
-        this.answers = answers;
     }
 
     /** Starts to wait. */

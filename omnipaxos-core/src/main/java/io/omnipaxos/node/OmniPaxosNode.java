@@ -252,21 +252,21 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
 
     /**
      * Waits for the next leader, once what {@link #handOver()} returned is complete. A node that stops helps to elect it
-     * meanwhile.
+     * meanwhile. If so many nodes stop that the others have no quorum, it also waits until their names and locks are released.
      *
      * @return completes once there is one, at once if nobody was asked to take over, and at the latest after half an election
-     *     timeout; never fails
+     *     timeout, or for names and locks once their drain has timed out; never fails
      */
     public CompletableFuture<Void> takenOver() {
         RunningLog started = running;
         return started == null
                 ? CompletableFuture.completedFuture(null)
-                : started.handover().takenOver();
+                : started.handover().takenOver().thenCompose(taken -> started.sessionsDrained());
     }
 
     /**
      * Waits for a leader that is finishing its work. Call this on a follower before {@link #close()}, so that the leader keeps
-     * its quorum when all nodes shut down together.
+     * its quorum when all nodes shut down together. It then waits for names and locks as {@link #takenOver()} does.
      *
      * @return completes once heartbeats show that the leader is not draining, at once if this node follows no leader, and at
      *     the latest after the longer of the drain and revoke timeouts; never fails

@@ -12,13 +12,18 @@ import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
+import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.Message;
+import io.omnipaxos.replica.Input;
+import io.omnipaxos.transport.PeerConnection;
 import io.omnipaxos.transport.Transport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -43,6 +48,7 @@ final class PeerSessions implements SessionLog {
     private final FeatureLevels features;
     private final AppliedState state;
     private final SessionExpiry expiry;
+    private final JointShutdown shutdown;
     private final LongSupplier appliedIndex;
     private final BooleanSupplier stalled;
     private final long owner;
@@ -70,7 +76,8 @@ final class PeerSessions implements SessionLog {
             AppliedState state,
             LongSupplier appliedIndex,
             BooleanSupplier stalled,
-            UUID storage) {
+            UUID storage,
+            Executor answers) {
         this.settings = settings;
         this.host = host;
         this.view = view;
@@ -80,6 +87,7 @@ final class PeerSessions implements SessionLog {
         this.features = features;
         this.state = state;
         this.expiry = new SessionExpiry(state, features, host);
+        this.shutdown = new JointShutdown(settings, view, new StoppingNode(), answers);
         this.appliedIndex = appliedIndex;
         this.stalled = stalled;
         this.owner = ClusterIdentity.deriveId(storage, loop.boot());
@@ -125,6 +133,32 @@ final class PeerSessions implements SessionLog {
         });
     }
 
+    @Override
+    public void draining(boolean draining) {
+        if (shutdown.draining(draining, host.nanos())) {
+            // The peers learn of the shutdown before they see this node's handover.
+            loop.execute(() -> shutdown.tick(host.nanos()));
+        }
+    }
+
+    /** Completes once the names and locks of nodes that shut down together no longer need this node. Thread-safe. */
+    CompletableFuture<Void> drained() {
+        CompletableFuture<Void> drained = shutdown.drained();
+        if (!drained.isDone()) {
+            loop.execute(() -> shutdown.tick(host.nanos()), shutdown::close);
+        }
+        return drained;
+    }
+
+    boolean isStopping() {
+        return shutdown.hasBegun();
+    }
+
+    /** Thread-safe. */
+    void close() {
+        shutdown.close();
+    }
+
     private void send(long to, Message message) {
         if (to == settings.pid()) {
             received(to, message);
@@ -136,12 +170,14 @@ final class PeerSessions implements SessionLog {
 
     /** Returns whether this class handles the message instead of the protocol. */
     static boolean handles(Message message) {
-        return message instanceof SessionRenewal || message instanceof SessionAges;
+        return message instanceof SessionRenewal || message instanceof SessionAges || message instanceof Stopping;
     }
 
     void received(long from, Message message) {
         if (message instanceof SessionRenewal renewal) {
             renewalReceived(from, renewal);
+        } else if (message instanceof Stopping stopping) {
+            shutdown.received(from, stopping, host.nanos());
         } else if (message instanceof SessionAges ages
                 && (report == null || ages.token() > report.ages().token())) {
             report = new Report(ages, host.nanos());
@@ -177,11 +213,14 @@ final class PeerSessions implements SessionLog {
         return true;
     }
 
-    /** Closes the sessions that were not renewed in time, if this node leads. */
     void tick() {
-        if (!leads()) {
-            return;
+        shutdown.tick(host.nanos());
+        if (leads()) {
+            closeExpired();
         }
+    }
+
+    private void closeExpired() {
         if (report != null) {
             timers.inherit(report.ages(), report.receivedNanos());
         }
@@ -217,5 +256,36 @@ final class PeerSessions implements SessionLog {
             timers = new SessionTimers(lease.fencingToken(), state.tokenBefore(lease.fencingToken()));
         }
         return lease != null;
+    }
+
+    private final class StoppingNode implements JointShutdown.Node {
+
+        @Override
+        public void send(long pid, Stopping message) {
+            PeerSessions.this.send(pid, message);
+        }
+
+        @Override
+        public Map<Long, PeerConnection> connections() {
+            return transport.connections();
+        }
+
+        @Override
+        public boolean othersHaveSessions() {
+            return expiry.openSessions().values().stream().anyMatch(session -> session.pid() != settings.pid());
+        }
+
+        @Override
+        public void stand() {
+            loop.own(at -> new Input.Stand(true, at));
+        }
+
+        @Override
+        public void resign() {
+            loop.own(at -> new Input.Stand(false, at));
+            if (admissions.heldLease() != null) {
+                loop.endLeadership(0, true);
+            }
+        }
     }
 }

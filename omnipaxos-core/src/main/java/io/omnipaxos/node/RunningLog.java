@@ -41,6 +41,11 @@ interface RunningLog {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** Completes once the names and locks of nodes that shut down together no longer need this node. */
+    default CompletableFuture<Void> sessionsDrained() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Appends go through the feature levels. */
     FeatureLevels features();
 

@@ -218,7 +218,8 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
                 state,
                 applier::appliedIndex,
                 this::isStalled,
-                storageId);
+                storageId,
+                answerThreads);
     }
 
     /** Lets everything run. */
@@ -294,6 +295,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         callbacks.revoked(reason);
         handover.close();
         drainWait.end();
+        sessions.close();
         threads.stop(threads.apply(), NodeThreads.END_TIMEOUT, true);
         appends.close(reason);
         reads.close(reason);
@@ -371,7 +373,12 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     public CompletableFuture<Void> leaderDrained() {
         CompletableFuture<Void> drained = drainWait.begin(host.nanos());
         loop.execute(() -> drainWait.tick(view.leaderHeartbeat(), host.nanos()), drainWait::end);
-        return drained;
+        return drained.thenCompose(over -> sessions.drained());
+    }
+
+    @Override
+    public CompletableFuture<Void> sessionsDrained() {
+        return sessions.drained();
     }
 
     @Override
@@ -582,7 +589,9 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         LOG.debug("node {} leads with token {} in ballot {}", settings.pid(), granted.fencingToken(), granted.ballot());
         features.raiseIfAgreed(true);
         sessions.tick();
-        callbacks.elected(new Tenure(granted.ballot(), granted.fencingToken()));
+        if (!sessions.isStopping()) {
+            callbacks.elected(new Tenure(granted.ballot(), granted.fencingToken()));
+        }
     }
 
     @Override
@@ -707,6 +716,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     public void failed(String reason, Throwable cause) {
         handover.failed(reason);
         drainWait.end();
+        sessions.close();
         reconfigurations.close(reason);
         applier.stop();
         snapshots.close(reason);

@@ -38,6 +38,9 @@ public interface SessionLog {
      */
     void renew(Session session, Consumer<Lease> confirmed);
 
+    /** Tells the log of a process that is shutting down whether its names or locks still need a leader and a quorum. */
+    default void draining(boolean draining) {}
+
     /** Returns whether this process must stop using a session before its lease ends, because the log has lost entries. */
     default boolean isLost(Session session) {
         return false;

@@ -284,6 +284,11 @@ final class MessageText
     }
 
     @Override
+    public void stopping(long from, LearningMessage.Stopping stopping) {
+        text = stopping.draining() ? "stopping, still draining" : "stopping";
+    }
+
+    @Override
     public void sessionAges(long from, LearningMessage.SessionAges ages) {
         text = "ages of sessions " + ages.ageNanos().keySet() + " under token " + ages.token();
     }

@@ -25,6 +25,7 @@ import io.omnipaxos.message.LearningMessage.IntroductionAnswer;
 import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
 import io.omnipaxos.message.LearningMessage.SnapshotPiece;
+import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.LeaseMessage.Released;
@@ -185,6 +186,7 @@ public final class MessageReader {
             case "sessionRenewal" ->
                 new SessionRenewal(
                         in.number("session"), in.number("sentNanos"), in.number("sentMillis"), in.flag("confirmed"));
+            case "stopping" -> new Stopping(in.flag("draining"));
             case "sessionAges" -> new SessionAges(in.number("token"), in.numbered("ageNanos", CborReader::number));
             default -> throw new UnknownKindException(type);
         };

@@ -380,6 +380,11 @@ public final class MessageWriter
     }
 
     @Override
+    public void stopping(long from, LearningMessage.Stopping message) {
+        type("stopping").flag("draining", message.draining());
+    }
+
+    @Override
     public void sessionAges(long from, LearningMessage.SessionAges message) {
         type("sessionAges");
         out.number("token", message.token()).name("ageNanos").map();

@@ -115,6 +115,11 @@ record ObservedService(Coordinator coordinator, Observer observer) implements Se
         }
 
         @Override
+        public void draining(boolean draining) {
+            log.draining(draining);
+        }
+
+        @Override
         public boolean isLost(Session session) {
             return log.isLost(session);
         }

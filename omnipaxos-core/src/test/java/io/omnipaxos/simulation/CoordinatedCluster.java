@@ -31,6 +31,12 @@ final class CoordinatedCluster {
 
     CoordinationSettings settings = CoordinationSettings.DEFAULTS;
     LongFunction<List<String>> names = pid -> List.of();
+    /** Whether a follower that stops waits for news of the leader's drain, as in a Spring application. */
+    boolean waitsForLeader;
+
+    /** Whether an application that has handed over cannot close its node yet. */
+    LongPredicate usesNode = pid -> false;
+
     LongPredicate stands = pid -> true;
     Function<SimulatedProcess, List<Service>> otherServices = process -> List.of();
 
@@ -126,6 +132,29 @@ final class CoordinatedCluster {
                 node.start();
                 if (stands.test(process.pid())) {
                     node.stand();
+                }
+            }
+
+            @Override
+            public LeadershipListener listener() {
+                return recorder(process.pid() + " cluster ");
+            }
+
+            @Override
+            public void stop(OmniPaxosNode node, Runnable handedOver) {
+                node.handOver()
+                        .thenCompose(given -> node.takenOver()
+                                .thenCompose(taken -> given || !waitsForLeader
+                                        ? CompletableFuture.completedFuture(null)
+                                        : node.leaderDrained()))
+                        .whenComplete((drained, failure) -> closeWhenUnused(handedOver));
+            }
+
+            private void closeWhenUnused(Runnable close) {
+                if (usesNode.test(process.pid())) {
+                    process.after(timeouts(0.1), () -> closeWhenUnused(close));
+                } else {
+                    close.run();
                 }
             }
         };

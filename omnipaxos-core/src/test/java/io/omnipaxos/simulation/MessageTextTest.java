@@ -154,6 +154,7 @@ class MessageTextTest {
         texts.put(new Fetch(6, 0, 0, null), "fetch from 6");
         texts.put(new LearningMessage.Announcement("0.3.0", 2, 2, false, 1, 0), "supports feature level 2");
         texts.put(new LearningMessage.SessionRenewal(7, 1, 1, false), "renew session 7");
+        texts.put(new LearningMessage.Stopping(true), "stopping, still draining");
         texts.put(
                 new LearningMessage.SessionAges(3, new TreeMap<>(Map.of(7L, 1L))),
                 "ages of sessions [7] under token 3");

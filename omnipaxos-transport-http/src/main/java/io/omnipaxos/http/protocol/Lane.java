@@ -9,6 +9,7 @@ import io.omnipaxos.message.LearningMessage.Introduction;
 import io.omnipaxos.message.LearningMessage.IntroductionAnswer;
 import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
+import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.LeaseMessage;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage.NotAccepted;
@@ -40,6 +41,7 @@ public enum Lane {
             Announcement.class,
             SessionRenewal.class,
             SessionAges.class,
+            Stopping.class,
             Introduction.class,
             IntroductionAnswer.class,
             Acquaintances.class,

@@ -177,6 +177,7 @@ class MessageCodecTest {
                         "announcement",
                         "sessionRenewal",
                         "sessionAges",
+                        "stopping",
                         "leaderHeartbeat",
                         "heartbeatAnswer",
                         "released",

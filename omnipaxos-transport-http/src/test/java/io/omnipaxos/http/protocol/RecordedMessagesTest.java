@@ -7,6 +7,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.message.LearningMessage.SessionAges;
+import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage;
 import java.util.List;
@@ -64,7 +65,7 @@ class RecordedMessagesTest {
     @Test
     void theReleaseIgnoresNewerKindsOfMessages() throws Exception {
         try (ReleasedNode release = new ReleasedNode(version)) {
-            for (Message newer : List.<Message>of(new SessionAges(3, new TreeMap<>(Map.of(2L, 1L))))) {
+            for (Message newer : List.of(new Stopping(true), new SessionAges(3, new TreeMap<>(Map.of(2L, 1L))))) {
                 byte[] understood = release.passOnMessages(codec.encode(RecordedMessages.batchOf(newer)));
 
                 assertThat(codec.decode(understood).envelopes()).isEmpty();
