@@ -23,6 +23,7 @@ final class LeadershipState {
     private final long leadershipIndex;
     private final HeldLease held;
     private final QuorumContact contact;
+    private final SlowDiskWatch disk;
     private final long graceNanos;
     private final EffectsBuilder effects;
 
@@ -41,6 +42,8 @@ final class LeadershipState {
         this.graceNanos = settings.lease().durationNanos() / HEARTBEATS_PER_LEASE;
         this.contact =
                 new QuorumContact(writeQuorum, graceNanos, settings.lease().durationNanos());
+        this.disk = new SlowDiskWatch(
+                (long) OwnLeadership.HANDOVER_AFTER_STALL * settings.electionTicks(), settings.heartbeatTicks());
         this.effects = parts.effects();
     }
 
@@ -54,6 +57,10 @@ final class LeadershipState {
 
     QuorumContact contact() {
         return contact;
+    }
+
+    SlowDiskWatch disk() {
+        return disk;
     }
 
     /** Whether running work is being ended, so that the lease can be released. */

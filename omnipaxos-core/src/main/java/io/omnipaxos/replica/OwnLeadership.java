@@ -25,8 +25,14 @@ final class OwnLeadership {
     /** In election timeouts: how long a missing promise, or a follower that promised another, is borne. */
     private static final int PATIENCE = 4;
 
-    /** In election timeouts: after one write has taken so long, the leader hands over, while it still has its lease. */
-    private static final int HANDOVER_AFTER_STALL = ReplicaSettings.MAX_STALL_TIMEOUTS - 2;
+    /**
+     * In election timeouts: after one write has taken so long, the leader hands over, while it still has its lease. A series of
+     * slow writes may cost the same time.
+     */
+    static final int HANDOVER_AFTER_STALL = ReplicaSettings.MAX_STALL_TIMEOUTS - 2;
+
+    /** In election timeouts: for how long a node that handed over because of its disk lets other nodes go first. */
+    private static final int SLOW_DISK_MEMORY = 120;
 
     /** Heartbeats in a lease where ticks come late, as each waits for a busy disk: then any input sends one. */
     private static final int LATE_HEARTBEATS = 4;
@@ -57,6 +63,7 @@ final class OwnLeadership {
     private long undecidedSinceTick;
     private long decidedAtLastTick;
     private long refusedSinceTick;
+    private long slowUntilTick;
 
     /**
      * @param stopSigns asked once all work of a leadership has ended: the entry that ends the configuration, or null if it
@@ -154,7 +161,23 @@ final class OwnLeadership {
 
     /** Whether the disk and the state machine keep up with what is decided, so that leadership can be granted soon. */
     boolean keepsUp() {
-        return !applying.isBehind() && !isStalledFor(1);
+        return !applying.isBehind() && !isStalledFor(1) && !hasSlowDisk();
+    }
+
+    private boolean hasSlowDisk() {
+        return parts.ticks() < slowUntilTick;
+    }
+
+    /** The pending writes are durable. Called before the log is told. */
+    void persisted() {
+        if (parts.log().durableIndex() < parts.log().acceptedIndex()) {
+            if (present != null) {
+                present.disk().written(parts.log().writingTicks());
+            } else if (parts.log().writingTicks() == 0 && !parts.hasJustGoneOn()) {
+                // The disk has recovered. Ticks alone do not show that, because a write may have paused them.
+                slowUntilTick = 0;
+            }
+        }
     }
 
     private boolean isStalledFor(int electionTimeouts) {
@@ -176,6 +199,11 @@ final class OwnLeadership {
             applying.tick(parts.log().applicableIndex());
         }
         handOverIfStuck();
+        handOverIfSlow();
+        if (hasSlowDisk() && present == null && parts.election().happy()) {
+            // If the leader fails, this node campaigns only when no other one does.
+            standsAgainAtTick = parts.ticks() + patienceTicks();
+        }
         if (present != null && asksForGrants(present)) {
             askForGrants(present);
         }
@@ -484,6 +512,26 @@ final class OwnLeadership {
                             ? "a write to the storage of this node does not complete"
                             : "the state machine of this node hangs or lags behind, with index "
                                     + applying.appliedIndex() + " applied");
+        }
+    }
+
+    /** Each append waits for the leader's disk, so a leader whose followers keep writing much faster hands over to one of them. */
+    private void handOverIfSlow() {
+        LeadershipState current = present;
+        long durable = parts.log().durableIndex();
+        if (current == null
+                || current.isEnding()
+                || current.isClosing()
+                || parts.log().decidedIndex() <= durable) {
+            return;
+        }
+        long successor = mostAdvancedFollower();
+        if (parts.paxos().acceptedIndexOf(successor).orElse(0) > durable) {
+            current.disk().behind();
+            if (current.disk().isSlow(parts.log().writingTicks()) && isReplaceable()) {
+                slowUntilTick = parts.ticks() + ticksOf(SLOW_DISK_MEMORY);
+                end(current, successor, "the storage of this node is much slower than that of the other nodes");
+            }
         }
     }
 

@@ -411,6 +411,7 @@ public final class Replica {
 
         @Override
         public void persisted(Input.Persisted persisted) {
+            member.own().persisted();
             member.parts().paxos().persisted();
             if (leaving != null) {
                 enter(leaving);
