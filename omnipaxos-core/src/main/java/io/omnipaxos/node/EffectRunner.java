@@ -85,7 +85,11 @@ final class EffectRunner {
             pending.add(new Pending(
                     effects,
                     new ArrayList<>(effects.sendAfterSync()),
-                    pauses ? effects.notices() : List.of(),
+                    pauses
+                            ? effects.notices().stream()
+                                    .filter(notice -> !isAboutLeadership(notice))
+                                    .toList()
+                            : List.of(),
                     nanoTime.getAsLong()));
         } else if (isWriting()) {
             List<Envelope> waiting = pending.getLast().messages();
@@ -95,9 +99,20 @@ final class EffectRunner {
         } else {
             send(effects.sendAfterSync());
         }
-        if (!pauses) {
-            effects.notices().forEach(notice -> notice.accept(notices));
-        }
+        effects.notices().forEach(notice -> {
+            if (!pauses || isAboutLeadership(notice)) {
+                notice.accept(notices);
+            }
+        });
+    }
+
+    /** These notices follow the lease, which takes effect before any write, so they never wait for one. */
+    private static boolean isAboutLeadership(Notice notice) {
+        return notice instanceof Notice.Granted
+                || notice instanceof Notice.Ending
+                || notice instanceof Notice.EndingRefused
+                || notice instanceof Notice.Revoked
+                || notice instanceof Notice.LeaderChanged;
     }
 
     /** Returns whether a write is pending. The storage must not be read then, because the loop would wait for the disk. */

@@ -144,8 +144,15 @@ final class ReplicaStepper {
         return runner().isWriting();
     }
 
-    /** Adds a tick to the next step. Ticks that no step has taken are collapsed into one. */
+    /**
+     * Adds a tick to the next step. Ticks that no step has taken are collapsed into one. If a write has paused the steps since
+     * the previous tick, the lease and the timeouts expire without a step.
+     */
     void tick() {
+        if ((tickDue || tickActionDue) && runner().isPaused()) {
+            runner().run(replica.expireLease(host.now()));
+            everyTick.run();
+        }
         tickDue = true;
     }
 

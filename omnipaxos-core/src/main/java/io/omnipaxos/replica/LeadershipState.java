@@ -102,6 +102,13 @@ final class LeadershipState {
         }
     }
 
+    /** Like {@link #check}, for a node that cannot renew its lease until a write completes. It never grants leadership. */
+    void expire(ClockReading now) {
+        if (!leadsAt(now) && isOverSince(lease(), now)) {
+            revoke("the lease ended while this node waited for its storage");
+        }
+    }
+
     /** When {@link #check} revokes leadership unless the lease is renewed; {@link Long#MAX_VALUE} if it is not granted. */
     long revokedAtNanos() {
         Lease lease = lease();

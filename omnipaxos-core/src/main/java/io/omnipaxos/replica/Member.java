@@ -259,6 +259,14 @@ final class Member {
         electionAnswers.send(isEligible());
     }
 
+    /** See {@link Replica#expireLease}. */
+    void expireLease() {
+        own.expire();
+        if (!own.isGranted()) {
+            leaders.leadsItselfNoMore();
+        }
+    }
+
     /** The next moment after this one at which something ends that this node waits for. */
     long wakeAtNanos() {
         long now = parts.nowNanos();

@@ -279,6 +279,13 @@ final class OwnLeadership {
         }
     }
 
+    /** Revokes leadership if the lease is over, and does nothing else. */
+    void expire() {
+        if (present != null) {
+            present.expire(parts.now());
+        }
+    }
+
     /** This node was elected just before it was to end: it does not begin to lead, but lets another one. */
     private void passOn(LeadershipState current) {
         long successor = mostAdvancedFollower();

@@ -181,6 +181,16 @@ public final class Replica {
         return effects.build(member.lease(), log.applicableIndex());
     }
 
+    /**
+     * Revokes leadership if the lease is over. Unlike a step, this neither reads, writes nor sends anything, so it is allowed
+     * during any write.
+     */
+    public Effects expireLease(ClockReading now) {
+        time.advanceTo(now);
+        member.expireLease();
+        return effects.build(member.lease(), log.applicableIndex());
+    }
+
     /** How many bytes of commands may be proposed now without being refused as too many; unlimited on a follower. */
     public long roomBytes() {
         return member.own().leads() ? member.parts().paxos().roomBytes() : Long.MAX_VALUE;

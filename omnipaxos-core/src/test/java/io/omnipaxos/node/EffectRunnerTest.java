@@ -77,6 +77,15 @@ class EffectRunnerTest {
     }
 
     @Test
+    void aRevocationDoesNotWaitForAPromise() {
+        List<Notice> notices = List.of(new Notice.Revoked(BALLOT, 7, "promised"));
+
+        runToEnd(runner, new Effects(null, List.of(), WriteBatch.promise(BALLOT), List.of(), List.of(), 0, notices));
+
+        assertThat(happened).containsExactly("no lease", "told", "write", "synced in 5", "apply through 0");
+    }
+
+    @Test
     void whatPersistsNothingWritesNothing() {
         runner.run(new Effects(null, List.of(), WriteBatch.EMPTY, List.of(), List.of(LATER), 0, List.of()));
 

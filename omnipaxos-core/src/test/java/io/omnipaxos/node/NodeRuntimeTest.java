@@ -134,6 +134,29 @@ class NodeRuntimeTest {
     }
 
     @Test
+    void leadershipIsRevokedAndAppendsTimeOutWhileAWritePausesTheLoop() throws Exception {
+        BlockingStorage storage = new BlockingStorage(false);
+        NodeSettings hurried = NodeCluster.settingsOfOne().toBuilder()
+                .ticks(Duration.ofMillis(20), 1000, 2)
+                .lease(Duration.ofMillis(500), 0.01)
+                .appendTimeout(Duration.ofSeconds(2))
+                .build();
+        try (NodeCluster cluster = NodeCluster.ofOne(hurried, storage, StateMachine.NONE)) {
+            OmniPaxosNode node = cluster.node(cluster.awaitLeader());
+
+            CompletableFuture<?> appended = storage.appendAndBlock(node);
+
+            try {
+                cluster.recorder(1).await(event -> event.startsWith("revoked"));
+                NodeCluster.await(appended::isCompletedExceptionally, "the append does not time out");
+                assertThat(storage.wasDisturbed()).isFalse();
+            } finally {
+                storage.writeOn();
+            }
+        }
+    }
+
+    @Test
     void commandsThatTimeOutDuringAStalledWriteAreReleased() throws Exception {
         BlockingStorage storage = new BlockingStorage();
         NodeSettings impatient = NodeCluster.settingsOfOne().toBuilder()

@@ -4,9 +4,14 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.leadership.LeadershipListener;
+import io.omnipaxos.leadership.Tenure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +109,51 @@ class DiskStallTest {
         simulation.run(timeouts(30));
         assertThat(cluster.held(follower.pid())).isEmpty();
         assertThat(cluster.assigned()).isEqualTo(6);
+    }
+
+    @Test
+    void revocationsAndTimeoutsDoNotWaitForAStalledPromise() {
+        for (long seed = 0; seed < SEEDS; seed++) {
+            Set<Long> elected = new TreeSet<>();
+            Simulation simulation = recordingElected(seed, elected);
+            SimulatedNode former = Clusters.leader(simulation);
+            perform(simulation, ActionKind.STALL_DISK, former.pid(), 60_000);
+            perform(simulation, ActionKind.PAUSE, former.pid());
+            simulation.run(timeouts(2));
+
+            perform(simulation, ActionKind.RESUME, former.pid());
+            simulation.run(timeouts(0.5));
+            assertThat(elected).as("seed %d", seed).hasSize(1).doesNotContain(former.pid());
+
+            List<CompletableFuture<?>> requests =
+                    List.of(former.node().readBarrier(), former.node().append(new byte[1]));
+            simulation.run(timeouts(10.5));
+            assertThat(requests).as("seed %d", seed).allMatch(CompletableFuture::isCompletedExceptionally);
+        }
+    }
+
+    private static Simulation recordingElected(long seed, Set<Long> elected) {
+        SimulationSettings settings = SimulationSettings.of(seed, 3);
+        return Clusters.settled(new Simulation(
+                settings,
+                settings.election(),
+                process -> new SimulatedApplication() {
+                    @Override
+                    public LeadershipListener listener() {
+                        return new LeadershipListener() {
+                            @Override
+                            public void elected(Tenure tenure) {
+                                elected.add(process.pid());
+                            }
+
+                            @Override
+                            public void revoked(Tenure tenure, String reason) {
+                                elected.remove(process.pid());
+                            }
+                        };
+                    }
+                },
+                Simulation.NodeTuning.NONE));
     }
 
     /** The late response makes the joining node patient, and a handshake then takes the place of the next one. */
