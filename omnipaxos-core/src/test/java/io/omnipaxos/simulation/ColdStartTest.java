@@ -6,12 +6,19 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.Share;
+import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.node.ElectionAlgorithm;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Five nodes that start for the first time. */
+/** Nodes that start for the first time. */
 @Tag("share")
 @QuietNodes
 class ColdStartTest {
@@ -52,6 +59,28 @@ class ColdStartTest {
             Simulation simulation = new Simulation(SimulationSettings.of(seed, 5)).startAll();
             assertElectsOnce(simulation, runUntilLeader(simulation, 3).pid(), seed);
         }
+    }
+
+    /** With these seeds, two nodes want the first ballot within the time of one sync. */
+    @ParameterizedTest
+    @ValueSource(longs = {11, 161, 561, 992, 1322, 1711, 1725})
+    void rivalsWithDisksOfDifferentSpeedElectOnce(long seed) {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        Simulation simulation = new Simulation(
+                SimulationSettings.of(seed, 3).withLink(LinkConditions.latency(200_000)),
+                ElectionAlgorithm.BALLOT,
+                process -> SimulatedApplication.NONE,
+                node -> node.toBuilder().bootstrap(BootstrapSettings.DEFAULT).build());
+        List<Action> plan = new ArrayList<>();
+        for (long pid = 1; pid <= 3; pid++) {
+            plan.add(Action.at(0, ActionKind.SLOW_DISK, pid, random.nextBoolean() ? 500 : 10_000));
+        }
+        for (long pid = 1; pid <= 3; pid++) {
+            plan.add(Action.at(random.nextLong(20), ActionKind.START, pid));
+        }
+        simulation.schedule(plan);
+
+        assertElectsOnce(simulation, runUntilLeader(simulation, 4).pid(), seed);
     }
 
     /** Node 5 leads, and loses all but node 2 and a new one that reaches nobody else, which cannot promise anything yet. */

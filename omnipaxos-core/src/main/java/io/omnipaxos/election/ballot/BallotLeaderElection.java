@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Ballots begin at n = 0, which claims nothing. As long as nobody follows a ballot above 0, the nodes agree on the
  * highest priority among those that hear a quorum, and only that node takes ballot 1: a cold start elects once.
+ * If that node is no candidate, has only just become one, or was not heard, several nodes may want the ballot. Each then
+ * <em>announces</em> itself by being content, and asks all others again before it takes the ballot, so that it sees any rival.
  *
  * <p>A node that changes its mind about its leader, or promises a ballot, answers the present rounds of the others once
  * more. With one answer a round, news of it would take up to two rounds to each neighbour.
@@ -68,6 +70,9 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
     private boolean led;
     /** Whether this round began as the grant to the leader ended without renewal, so that its replies are there in time. */
     private boolean asksInDoubt;
+
+    /** Whether this node takes the first ballot unless the replies of this round show a rival. */
+    private boolean announced;
 
     private long roundBeganNanos;
     /** How long the replies of a quorum took in this round, or -1 as long as they are not there. */
@@ -155,7 +160,23 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
             answerAgain();
         }
         Ballot elected = stoppedTakeover < 0 || !standing.stands() ? null : take(stoppedTakeover, standing);
+        if (announced && elected == null && hasHeardAll()) {
+            announced = false;
+            elected = standing.stands() && !hasRival() ? take(0, standing) : null;
+        }
         return elected == null && mayEndRound(standing) ? nextRound(standing) : elected;
+    }
+
+    /** Whether every node that has ever asked this one has replied in this round. */
+    private boolean hasHeardAll() {
+        return replies.keySet().containsAll(asked.keySet());
+    }
+
+    /** Whether a ballot was taken already, or a node that would win against this one may have announced itself. */
+    private boolean hasRival() {
+        return highestNumber() > 0
+                || replies.values().stream()
+                        .anyMatch(reply -> reply.happy() && reply.ballot().isAbove(own));
     }
 
     @Override
@@ -288,8 +309,12 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
 
     @Override
     public void giveUp() {
+        boolean abandonsCandidacy = happy && !led;
         happy = false;
         followsSinceThisRound = false;
+        if (abandonsCandidacy) {
+            answerAgain();
+        }
     }
 
     @Override
@@ -339,6 +364,9 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
 
     private @Nullable Ballot endRound(Standing standing) {
         stoppedTakeover = -1;
+        boolean unopposed = announced && !hasRival();
+        boolean expectedToStand = peers.isEmpty() || (happy && leader.equals(own) && hasHeardAll());
+        announced = false;
         boolean deferred = adoptHighest();
         if (!followsSinceThisRound) {
             happy = leader.equals(own) ? canLead(standing) : led || leaderSaysHappy();
@@ -347,17 +375,32 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
                 || !isQuorum(replies.size(), configuration.quorums().read())) {
             return null;
         }
+        if (unopposed) {
+            return take(0, standing);
+        }
         boolean allUnhappy = !happy && replies.values().stream().noneMatch(HeartbeatReply::happy);
-        return isColdStartOfThisNode(standing) || (allUnhappy && !deferred) ? take(highestNumber(), standing) : null;
+        if (!isColdStartOfThisNode(standing) && (!allUnhappy || deferred)) {
+            return null;
+        }
+        if (highestNumber() > 0 || expectedToStand) {
+            return take(highestNumber(), standing);
+        }
+        announced = true;
+        happy = true;
+        return null;
     }
 
     /**
-     * Follows the highest ballot whose owner was heard directly; what others say about their leaders does not count.
+     * Follows the highest ballot whose owner was heard directly; what others say about their leaders does not count. A leader
+     * with a lease is not given up for a ballot that its owner has abandoned.
      *
      * @return whether that ballot claims nothing yet, so that its owner is given a round to claim it
      */
     private boolean adoptHighest() {
-        Ballot highest = replies.values().stream().map(HeartbeatReply::ballot).reduce(leader, Ballot::max);
+        Ballot highest = replies.values().stream()
+                .filter(reply -> !led || reply.happy())
+                .map(HeartbeatReply::ballot)
+                .reduce(leader, Ballot::max);
         boolean adopted = highest.isAbove(leader);
         leader = highest;
         followsSinceThisRound &= !adopted;

@@ -104,6 +104,35 @@ class BallotLeaderElectionTest {
     }
 
     @Test
+    void aLeaderWithALeaseDoesNotYieldToAnAbandonedBallot() {
+        Standing leads = new Standing(0, true, true, true, true, true);
+        Ballot own = new Ballot(1, 1, 0, 5);
+        Ballot higher = new Ballot(1, 2, 0, 1);
+        election.follow(own);
+
+        reply(election, 1, higher, higher, false);
+        election.tick(leads);
+        assertThat(election.leader()).isEqualTo(own);
+
+        reply(election, 2, higher, higher, true);
+        election.tick(leads);
+        assertThat(election.leader()).isEqualTo(higher);
+    }
+
+    @Test
+    void aCandidateThatGivesUpSaysSoAtOnce() {
+        Ballot own = new Ballot(1, 1, 0, 5);
+        election.follow(own);
+        election.handle(2, new HeartbeatRequest(3, 44));
+        election.drainOutgoing();
+
+        election.giveUp();
+
+        assertThat(election.drainOutgoing())
+                .containsExactly(new Outgoing(2, new HeartbeatReply(3, 44, own, own, false)));
+    }
+
+    @Test
     void b10_aReplyThatComesTwiceCountsOnce() {
         repliesOfFreshNodes(election, 1, 1, 1, 1);
 

@@ -43,7 +43,7 @@ class PartialPartitionTest {
 
         network.rounds(6);
 
-        assertThat(network.elected()).isNotEmpty().allMatch(ballot -> ballot.pid() != 5);
+        assertThat(network.elected()).containsExactly(new Ballot(1, 1, 0, 4));
         network.rounds(LONG);
         assertThat(network.node(5).leader().pid()).isNotEqualTo(5);
         assertFollowed(network, network.node(5).leader(), 1, 2, 3, 4);
