@@ -414,6 +414,11 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
     }
 
     @Override
+    public Observations observations() {
+        return observations;
+    }
+
+    @Override
     public SessionLog sessions() {
         return sessions;
     }

@@ -23,6 +23,7 @@ class LoopThread {
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private volatile boolean running;
+    private boolean hasFailed;
 
     /** @param failed called once, under the lock, with the failure that stopped it */
     LoopThread(ScheduledExecutorService thread, Consumer<Throwable> failed) {
@@ -52,10 +53,20 @@ class LoopThread {
 
     /** Stops the loop and reports the failure on the calling thread, unless the loop has already stopped. */
     final void stopBecause(Throwable failure) {
+        report(failure, false);
+    }
+
+    /** Like {@link #stopBecause}, but also after {@link #stop}, for a failure that stopping cannot have caused. */
+    final void reportEvenIfStopped(Throwable failure) {
+        report(failure, true);
+    }
+
+    private void report(Throwable failure, boolean evenIfStopped) {
         lock.lock();
         try {
-            if (running) {
+            if (running || (evenIfStopped && !hasFailed)) {
                 running = false;
+                hasFailed = true;
                 failed.accept(failure);
             }
         } finally {

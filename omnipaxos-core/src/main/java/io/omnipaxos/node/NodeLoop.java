@@ -243,7 +243,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.
             try {
                 stepper.runner().write(write);
             } catch (Throwable failure) {
-                stopBecause(failure);
+                reportEvenIfStopped(failure);
                 return;
             }
             written = true;

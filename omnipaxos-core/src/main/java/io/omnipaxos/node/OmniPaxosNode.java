@@ -529,6 +529,8 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
             if (sessions != null) {
                 boolean unused = sessions.detach(false);
             }
+        } else {
+            node.observations().failed(thrown);
         }
         // Last, because the logging system may not have survived a full heap.
         LOG.error("{}", reason, thrown);

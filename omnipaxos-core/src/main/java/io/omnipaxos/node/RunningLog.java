@@ -26,6 +26,8 @@ interface RunningLog {
 
     SessionLog sessions();
 
+    Observations observations();
+
     /** Called on the loop's thread, which does nothing afterwards. */
     void failed(String reason, Throwable cause);
 

@@ -317,6 +317,11 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     }
 
     @Override
+    public Observations observations() {
+        return observations;
+    }
+
+    @Override
     public SessionLog sessions() {
         return sessions;
     }

@@ -8,6 +8,8 @@ import io.omnipaxos.storage.ForwardingStorage;
 import io.omnipaxos.storage.Storage;
 import io.omnipaxos.storage.StorageException;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Guarantees what {@link Storage} promises its implementations: one thread at a time, and no write after {@link #condemn}.
@@ -15,6 +17,8 @@ import java.util.List;
  * during a write unless the storage allows the call.
  */
 final class SerializedStorage extends ForwardingStorage {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OmniPaxosNode.class);
 
     private final boolean acceptsLowerGrant;
     private final boolean allowsCheckDuringWrite;
@@ -66,7 +70,12 @@ final class SerializedStorage extends ForwardingStorage {
 
     @Override
     public synchronized void close() {
-        super.close();
+        try {
+            super.close();
+        } catch (RuntimeException failure) {
+            // All acknowledged writes are durable, and the storage thread has no caller to tell.
+            LOG.warn("The storage could not be closed", failure);
+        }
     }
 
     private void requireUsable() {

@@ -2,17 +2,20 @@ package io.omnipaxos.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.statemachine.StateMachine;
 import io.omnipaxos.storage.ForwardingStorage;
 import io.omnipaxos.storage.Storage;
+import io.omnipaxos.storage.StorageException;
 import io.omnipaxos.storage.memory.MemoryStorage;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node that runs out of memory reports that, even if reporting fails at first. */
+/** A node reports why it failed, even if it has run out of memory or is being closed. */
 @Timeout(60)
 class NodeFailureTest {
 
@@ -61,6 +64,53 @@ class NodeFailureTest {
             assertThat(node.status().failure()).contains("OutOfMemoryError: Metaspace");
         } finally {
             thread.shutdown();
+        }
+    }
+
+    @Test
+    void reportsAWriteThatFailsWhileTheNodeIsClosing() throws Exception {
+        BlockingStorage blocking = new BlockingStorage();
+        AtomicBoolean broken = new AtomicBoolean();
+        StorageException diskError = new StorageException("input/output error");
+        Storage storage = new ForwardingStorage(blocking) {
+            @Override
+            public void write(WriteBatch batch) {
+                super.write(batch);
+                if (broken.get()) {
+                    throw diskError;
+                }
+            }
+        };
+        CompletableFuture<Throwable> observed = new CompletableFuture<>();
+        NodeObserver observer = new NodeObserver() {
+            @Override
+            public void failed(Throwable cause) {
+                observed.complete(cause);
+            }
+        };
+        NodeCluster.Recorder recorder = new NodeCluster.Recorder();
+        try (OmniPaxosNode node = new OmniPaxosNode(
+                NodeCluster.settingsOfOne(),
+                () -> storage,
+                new InMemoryNetwork().transportOf(1),
+                StateMachine.NONE,
+                recorder,
+                List.of(observer))) {
+            node.start();
+            node.stand();
+            recorder.await(event -> event.startsWith("elected"));
+            CompletableFuture<?> unused = blocking.appendAndBlock(node);
+            broken.set(true);
+
+            Thread closing = new Thread(node::close);
+            closing.start();
+            NodeCluster.await(() -> closing.getState() == Thread.State.TIMED_WAITING, "it waits for no thread");
+            blocking.writeOn();
+            closing.join();
+
+            assertThat(node.status().state()).isEqualTo(NodeStatus.State.FAILED);
+            assertThat(node.status().failure()).contains("input/output error");
+            assertThat(observed).succeedsWithin(NodeCluster.PATIENCE).isSameAs(diskError);
         }
     }
 
