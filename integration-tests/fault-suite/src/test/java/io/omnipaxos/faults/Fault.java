@@ -289,10 +289,13 @@ enum Fault {
         run.cluster().links().forEach(Relay::mend);
     }
 
+    /** The other nodes must make progress while the disk is impaired, and one of them must take over from an impaired leader. */
     private static void impairDisk(Run run, Condition condition) throws IOException {
         Node victim = run.victim();
         victim.activate(condition);
         run.proceed(1, 2);
+        run.awaitLeaderOtherThan(victim);
+        run.awaitProgress(run.cluster().nodesExcept(victim));
         victim.deactivate(condition);
     }
 

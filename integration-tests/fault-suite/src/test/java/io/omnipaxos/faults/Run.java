@@ -45,6 +45,12 @@ record Run(Cluster cluster, Release firstRelease, Random random, Recorder record
                 .orElseThrow();
     }
 
+    void awaitLeaderOtherThan(Node node) {
+        polling("another node takes over from " + node.name())
+                .atMost(Progress.BOUND)
+                .until(() -> !leader().equals(node));
+    }
+
     <T> T anyOf(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }

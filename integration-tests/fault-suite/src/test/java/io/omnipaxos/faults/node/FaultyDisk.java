@@ -33,7 +33,7 @@ record FaultyDisk(Path directory) implements BeanPostProcessor {
 
     private void delay() {
         Duration latency = Condition.SLOW_DISK.isActive(directory)
-                ? Duration.ofMillis(ThreadLocalRandom.current().nextInt(100, 1_500))
+                ? Duration.ofMillis(ThreadLocalRandom.current().nextInt(500, 1_500))
                 : Duration.ZERO;
         if (!latency.isZero() || Condition.STALLED_DISK.isActive(directory)) {
             await().dontCatchUncaughtExceptions()
