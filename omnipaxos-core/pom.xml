@@ -68,7 +68,7 @@
                 <version>${build-helper-maven-plugin.version}</version>
                 <executions>
                     <execution>
-                        <!-- Included as sources, because that module depends on this one. -->
+                        <!-- The storage contract, whose module depends on this one, and fixtures that other modules share. -->
                         <id>storage-contract</id>
                         <goals>
                             <goal>add-test-source</goal>
@@ -76,6 +76,7 @@
                         <configuration>
                             <sources>
                                 <source>../omnipaxos-storage-contract/src/main/java</source>
+                                <source>src/fixtures/java</source>
                             </sources>
                         </configuration>
                     </execution>

@@ -1,5 +1,6 @@
 package io.omnipaxos.coordination;
 
+import io.omnipaxos.internal.concurrent.SerialExecutor;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.SessionLog;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The log and the threads of one start of a node. The threads are created on first use. Used under the monitor. */
-final class Attachment {
+final class Attachment implements SerialExecutor {
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
@@ -30,7 +31,7 @@ final class Attachment {
 
     private final Object monitor;
     private volatile @Nullable ScheduledExecutorService thread;
-    private @Nullable ExecutorService pool;
+    private volatile @Nullable ExecutorService pool;
     private boolean closed;
 
     Attachment(SessionLog log, NodeSettings node, Host host, Object monitor) {
@@ -44,12 +45,14 @@ final class Attachment {
         return host.now().wallMillis();
     }
 
-    /** Returns the threads that run the application's code. They take tasks even after the close. */
-    Executor pool() {
-        if (pool == null) {
-            pool = host.threads("omnipaxos-" + node.pid() + "-names");
+    /** Returns the threads that run the application's code. They take tasks even after the close. Thread-safe. */
+    synchronized Executor pool() {
+        ExecutorService threads = pool;
+        if (threads == null) {
+            threads = host.threads("omnipaxos-" + node.pid() + "-names");
+            pool = threads;
         }
-        return pool;
+        return threads;
     }
 
     /** Completes a future of the application, whose dependent actions must not run under the monitor. */
@@ -67,6 +70,24 @@ final class Attachment {
             return CompletableFuture.completedFuture(null);
         }
         return thread().schedule(() -> run(task), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public Future<?> later(Duration delay, Runnable task) {
+        return later(delay.toNanos(), task);
+    }
+
+    /** Runs the task on the calling thread, which need not hold the monitor. */
+    @Override
+    public void execute(Runnable task, Runnable otherwise) {
+        synchronized (monitor) {
+            (closed ? otherwise : task).run();
+        }
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+        LOG.error("A task for the names and locks of node {} failed", node.pid(), failure);
     }
 
     /** Runs a task under the monitor soon. Once the thread exists, any thread may call this without the monitor. */
@@ -116,7 +137,7 @@ final class Attachment {
                 }
             }
         } catch (RuntimeException failure) {
-            LOG.error("A task for the names and locks of node {} failed", node.pid(), failure);
+            fail(failure);
         }
     }
 

@@ -111,7 +111,7 @@ final class Names implements Leaderships {
 
     @Override
     public Leadership get(String name) {
-        return declare(name);
+        return declare(name).local;
     }
 
     private NamedLeadership declare(String name) {
@@ -136,6 +136,10 @@ final class Names implements Leaderships {
                     eligible.add(name);
                 }
                 leadership = new NamedLeadership(name, this);
+                Attachment current = attachment;
+                if (current != null) {
+                    leadership.attach(current);
+                }
                 declared.put(name, leadership);
                 changed(name);
             }
@@ -146,20 +150,20 @@ final class Names implements Leaderships {
     @Override
     public Registration addListener(String name, LeadershipListener listener) {
         synchronized (monitor) {
-            return declare(name).listeners.add(Objects.requireNonNull(listener), attachment);
+            return declare(name).local.addListener(Objects.requireNonNull(listener));
         }
     }
 
     @Override
     public Optional<Leadership> find(String name) {
-        return Optional.ofNullable(declared.get(name));
+        return Optional.ofNullable(declared.get(name)).map(leadership -> leadership.local);
     }
 
     @Override
     public Optional<Leader> leader(String name) {
         NamedLeadership known = declared.get(name);
         if (known != null) {
-            return known.leader();
+            return known.local.leader();
         }
         synchronized (monitor) {
             return Optional.ofNullable(holder(name)).filter(leader -> leader.pid() != pid());
@@ -188,7 +192,7 @@ final class Names implements Leaderships {
                         .sorted()
                         .toList(),
                 own != null,
-                own != null && own.isLeader(),
+                own != null && own.local.isLeader(),
                 own == null ? List.of() : own.runningWork());
     }
 
@@ -261,6 +265,7 @@ final class Names implements Leaderships {
         scheduled = false;
         sending = false;
         rebalanceAtNanos = started.host.nanos();
+        declared.values().forEach(leadership -> leadership.attach(started));
         allChanged();
     }
 
@@ -299,7 +304,7 @@ final class Names implements Leaderships {
     void revoke(String name, String reason) {
         NamedLeadership leadership = declared.get(name);
         if (leadership != null && attachment != null) {
-            leadership.lose(attachment, reason);
+            leadership.lose(reason);
         }
     }
 
@@ -319,7 +324,7 @@ final class Names implements Leaderships {
     }
 
     void detach(Attachment ended) {
-        declared.values().forEach(leadership -> leadership.detached(ended));
+        declared.values().forEach(NamedLeadership::detach);
         attachment = null;
         changed.clear();
         unsent.clear();
@@ -403,7 +408,7 @@ final class Names implements Leaderships {
             for (NameUpdate update : batch) {
                 changed(update.name());
                 if (failed) {
-                    Objects.requireNonNull(declared.get(update.name())).answer(current, 0);
+                    Objects.requireNonNull(declared.get(update.name())).answer(0);
                 }
             }
         });
@@ -434,7 +439,7 @@ final class Names implements Leaderships {
     /** Completes once all listener calls so far have returned. */
     CompletableFuture<Void> callbacksReturned() {
         return CompletableFuture.allOf(declared.values().stream()
-                .map(leadership -> leadership.listeners.returned())
+                .map(NamedLeadership::callbacksReturned)
                 .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -447,12 +452,12 @@ final class Names implements Leaderships {
         long now = current.host.nanos();
         long interval = settings.rebalanceInterval().toNanos();
         if (session != null && interval > 0 && mayBeUnbalanced && now >= rebalanceAtNanos && !sending) {
-            rebalance(current, session.id(), now + interval);
+            rebalance(session.id(), now + interval);
         }
     }
 
     /** Gives away names that another node is preferred for, or would hold with a load that is still not above this one's. */
-    private void rebalance(Attachment current, long own, long nextNanos) {
+    private void rebalance(long own, long nextNanos) {
         if (isAnyDraining()) {
             // The loads do not show those moves yet.
             return;
@@ -470,7 +475,7 @@ final class Names implements Leaderships {
                 continue;
             }
             mayBeUnbalanced = true;
-            if (leadership.rebalance(current)) {
+            if (leadership.rebalance()) {
                 loads.merge(own, -1, Integer::sum);
                 loads.merge(next, 1, Integer::sum);
                 rebalanceAtNanos = nextNanos;

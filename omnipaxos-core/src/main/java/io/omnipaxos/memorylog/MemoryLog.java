@@ -7,12 +7,14 @@ import io.omnipaxos.apply.Session;
 import io.omnipaxos.apply.SessionState;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LeadershipEntry;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.Host;
+import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.ServiceLog;
 import io.omnipaxos.node.SessionLog;
@@ -22,6 +24,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -96,11 +99,16 @@ public final class MemoryLog implements ServiceLog, AutoCloseable {
      * @return completes with whether there is such a service
      */
     public CompletableFuture<Boolean> startSessions(NodeSettings settings) {
+        return startSessions(settings, List.of());
+    }
+
+    /** As {@link #startSessions(NodeSettings)}, and reports the handovers of names to the observers. */
+    public CompletableFuture<Boolean> startSessions(NodeSettings settings, List<NodeObserver> observers) {
         return submit(() -> {
             SessionService service = SessionService.of(state().services());
             if (service != null && sessions == null) {
                 sessions = service;
-                service.attach(new Sessions(), settings, host);
+                service.attach(new Sessions(new Observations(List.copyOf(observers), answerThreads)), settings, host);
                 service.stand();
             }
             return service != null;
@@ -260,6 +268,17 @@ public final class MemoryLog implements ServiceLog, AutoCloseable {
 
         /** Outlasts any test, also one that is paused in a debugger. */
         private static final Duration DURATION = Duration.ofDays(365);
+
+        private final NodeObserver observer;
+
+        Sessions(NodeObserver observer) {
+            this.observer = observer;
+        }
+
+        @Override
+        public NodeObserver observer() {
+            return observer;
+        }
 
         @Override
         public long owner() {

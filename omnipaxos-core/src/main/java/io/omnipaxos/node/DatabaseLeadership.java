@@ -5,13 +5,12 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.database.ClusterView;
 import io.omnipaxos.effect.Failover;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.effect.Notice;
+import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Tenure;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Turns the assignments that a replica reads into leases, callbacks and handovers. A leadership that has ended here is never
  * resumed: it is released, and the next one has a new token. Used on the loop's thread.
  */
-final class DatabaseLeadership implements Handover.Protocol {
+final class DatabaseLeadership implements ClusterLeadership.Protocol {
 
     private static final Logger LOG = LoggerFactory.getLogger(OmniPaxosNode.class);
 
@@ -30,39 +29,27 @@ final class DatabaseLeadership implements Handover.Protocol {
     private final NodeView view;
     private final Admissions admissions;
     private final LoopThread loop;
-    private final Callbacks callbacks;
     private final Observations observations;
-    private final Handover handover;
+    private final ClusterLeadership leadership;
     private final BiConsumer<Long, Long> release;
 
     private ClusterView cluster = ClusterView.NONE;
     private @Nullable Ballot leading;
     private long endedToken;
-    private boolean handingOver;
     private @Nullable Long leaderSeenNanos;
     private long leaderLostNanos;
 
     /** @param release takes a token and the session of the successor, or 0 */
     DatabaseLeadership(
-            RunningLog.Node node,
-            LoopThread loop,
-            Callbacks callbacks,
-            Observations observations,
-            Executor answers,
-            BiConsumer<Long, Long> release) {
+            RunningLog.Node node, LoopThread loop, Observations observations, BiConsumer<Long, Long> release) {
         this.pid = node.settings().pid();
         this.host = node.host();
         this.view = node.view();
         this.admissions = node.leadership().admissions();
         this.loop = loop;
-        this.callbacks = callbacks;
         this.observations = observations;
         this.release = release;
-        this.handover = new Handover(node.settings(), loop, this, admissions, callbacks, answers, observations, view);
-    }
-
-    Handover handover() {
-        return handover;
+        this.leadership = node.leadership();
     }
 
     boolean isLeading() {
@@ -89,7 +76,7 @@ final class DatabaseLeadership implements Handover.Protocol {
             } else if (valid && appliedIndex >= lease.fencingToken()) {
                 leading = lease.ballot();
                 admissions.publish(lease);
-                callbacks.elected(new Tenure(lease.ballot(), lease.fencingToken()));
+                leadership.local().elected(new Tenure(lease.ballot(), lease.fencingToken()));
             }
         }
         reportLeader(
@@ -98,16 +85,15 @@ final class DatabaseLeadership implements Handover.Protocol {
                         : "the leader has handed over, or its session has ended");
         if (latest.others().stream().noneMatch(ClusterView.Other::candidate)) {
             // A replica that is shutting down has no successor to wait for.
-            handover.leaderKnown();
+            leadership.stopWaitingForSuccessor();
         }
     }
 
     private void end(Ballot ballot, long successorSession, String reason) {
         admissions.publish(null);
         leading = null;
-        handingOver = false;
         giveUp(ballot.n(), successorSession);
-        handover.revoked(new Notice.Revoked(ballot, ballot.n(), reason));
+        leadership.local().revoked(new Tenure(ballot, ballot.n()), reason);
         reportLeader("this replica no longer leads: " + reason);
     }
 
@@ -134,12 +120,9 @@ final class DatabaseLeadership implements Handover.Protocol {
                 reason += " (" + failover + ")";
             }
             LOG.info("Node {} sees {}: {}", pid, leader == null ? "no leader" : "a new leader", reason);
-            callbacks.changed(view.leaderChanged(leader, reason));
-            if (leader != null) {
-                handover.leaderKnown();
-            }
+            leadership.leaderChanged(leader, reason);
             if (failover != null) {
-                observations.failedOver(failover);
+                observations.failedOver(failover.noticed(), failover.elected(), failover.able());
             }
         }
         if (leader != null) {
@@ -167,17 +150,18 @@ final class DatabaseLeadership implements Handover.Protocol {
         Ballot current = leading;
         long successor =
                 successor(wanted).map(other -> other.participant().pid()).orElse(0L);
-        if (current == null || handingOver) {
-            handover.refused(new Notice.EndingRefused("this replica does not lead"));
+        if (current == null || leadership.local().isHandingOver()) {
+            leadership.local().handoverRefused("this replica does not lead");
         } else if (successor == 0 && !evenIfNobodyFollows) {
-            handover.refused(new Notice.EndingRefused(
-                    wanted == 0 ? "no other replica is a candidate" : "node " + wanted + " is not a candidate"));
+            leadership
+                    .local()
+                    .handoverRefused(
+                            wanted == 0 ? "no other replica is a candidate" : "node " + wanted + " is not a candidate");
         } else {
-            handingOver = true;
-            handover.begin(new Notice.Ending(
+            leadership.beginHandover(
                     current,
                     successor,
-                    evenIfNobodyFollows ? "this replica is shutting down" : "a handover was requested"));
+                    evenIfNobodyFollows ? "this replica is shutting down" : "a handover was requested");
         }
     }
 

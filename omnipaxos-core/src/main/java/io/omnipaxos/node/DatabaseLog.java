@@ -17,6 +17,8 @@ import io.omnipaxos.database.LogTables;
 import io.omnipaxos.database.Participant;
 import io.omnipaxos.database.StoredSnapshot;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.tenure.LeadershipContext;
+import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
@@ -63,7 +65,6 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
     private final ApplyWatch applyWatch;
     private final FeatureLevels features;
     private final DatabaseSessions sessions;
-    private final Callbacks callbacks;
     private final Observations observations;
     private final DatabaseLeadership leadership;
 
@@ -136,21 +137,28 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
                 () -> state.featureLevel() == Services.FIRST_LEVEL,
                 this::append,
                 threads.answers());
-        this.sessions = new DatabaseSessions(node, state, features, () -> cluster);
-        this.callbacks = new Callbacks(node.listener(), threads.callbacks());
         this.observations = new Observations(node.observers(), threads.answers());
-        this.leadership =
-                new DatabaseLeadership(node, loop, callbacks, observations, threads.answers(), (token, successor) -> {
-                    replica.release(token, successor);
-                    database.wake();
-                });
+        this.sessions = new DatabaseSessions(node, state, features, observations, () -> cluster);
+        this.leadership = new DatabaseLeadership(node, loop, observations, (token, successor) -> {
+            replica.release(token, successor);
+            database.wake();
+        });
     }
 
     @Override
     public void begin() {
         bootstrap();
         polledNanos = host.nanos();
-        node.leadership().startedWith(leadership.handover());
+        node.leadership()
+                .start(
+                        leadership,
+                        new LeadershipContext(
+                                settings,
+                                loop,
+                                threads.callbacks(),
+                                threads.answers(),
+                                observations,
+                                node.view()::happened));
         loop.start();
         host.onFatalError(loop::fail);
         loop.repeat(settings.tickInterval(), this::tick);
@@ -409,11 +417,6 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
     }
 
     @Override
-    public Handover handover() {
-        return leadership.handover();
-    }
-
-    @Override
     public Observations observations() {
         return observations;
     }
@@ -474,7 +477,7 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
     @Override
     public void failed(String reason, Throwable cause) {
         database.stop();
-        leadership.handover().failed(reason);
+        node.leadership().failed(reason);
         closeCalls(reason);
         observations.failed(cause);
     }
@@ -484,9 +487,7 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
         String reason = "this node was stopped";
         loop.stop();
         threads.stop(threads.loop(), NodeThreads.END_TIMEOUT, false);
-        node.leadership().admissions().publish(null);
-        callbacks.revoked(reason);
-        leadership.handover().close();
+        node.leadership().stop(reason);
         // Work that was not drained keeps the protection of the lease until the session expires.
         boolean mayLeave = !leadership.isLeading() && !leaseNeeded;
         closeCalls(reason);

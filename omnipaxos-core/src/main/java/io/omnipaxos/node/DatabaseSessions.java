@@ -17,10 +17,17 @@ final class DatabaseSessions implements SessionLog {
 
     private final Duration duration;
     private final FeatureLevels features;
+    private final NodeObserver observer;
     private final SessionExpiry expiry;
     private final Supplier<ClusterView> cluster;
 
-    DatabaseSessions(RunningLog.Node node, AppliedState state, FeatureLevels features, Supplier<ClusterView> cluster) {
+    DatabaseSessions(
+            RunningLog.Node node,
+            AppliedState state,
+            FeatureLevels features,
+            NodeObserver observer,
+            Supplier<ClusterView> cluster) {
+        this.observer = observer;
         this.duration = node.settings().leaseDuration();
         this.features = features;
         this.expiry = new SessionExpiry(state, features, node.host());
@@ -31,6 +38,11 @@ final class DatabaseSessions implements SessionLog {
     public long owner() {
         ClusterView.Own own = cluster.get().own();
         return own == null || !own.usable() ? 0 : own.session();
+    }
+
+    @Override
+    public NodeObserver observer() {
+        return observer;
     }
 
     @Override

@@ -30,7 +30,6 @@ record EmbeddedSource(Supplier<? extends Storage> storages, Transport transport,
                     transport,
                     storage,
                     new AppliedState(node.services()),
-                    node.listener(),
                     node.observers(),
                     node.broken());
         } catch (Throwable failure) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.node;
 
+import io.omnipaxos.internal.concurrent.SerialExecutor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
  * A thread that runs tasks until it is stopped or one of them fails. Tasks hold a lock, so that a subclass can run further
  * tasks on a second thread.
  */
-class LoopThread {
+class LoopThread implements SerialExecutor {
 
     private final ScheduledExecutorService thread;
     private final Consumer<Throwable> failed;
@@ -47,7 +48,8 @@ class LoopThread {
     }
 
     /** Stops the node because of a failure outside the loop. Any thread. */
-    void fail(Throwable failure) {
+    @Override
+    public void fail(Throwable failure) {
         execute(() -> stopBecause(failure));
     }
 
@@ -85,7 +87,8 @@ class LoopThread {
     }
 
     /** Runs a task on the loop's thread, or the other on any thread if the loop has stopped. */
-    void execute(Runnable task, Runnable otherwise) {
+    @Override
+    public void execute(Runnable task, Runnable otherwise) {
         submit(thread, () -> guarded(task, otherwise), otherwise);
     }
 
@@ -106,7 +109,8 @@ class LoopThread {
     }
 
     /** Runs a task on the loop's thread after some time, unless that thread has ended by then. */
-    Future<?> later(Duration time, Runnable task) {
+    @Override
+    public Future<?> later(Duration time, Runnable task) {
         return later(thread, time, task);
     }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * without the lock, so a command needs no thread switch to reach the disk. The loop thread steps ticks and heartbeats, also
  * during a write, so a slow disk costs no lease. "The loop" is whichever of them holds the lock.
  */
-final class NodeLoop extends LoopThread implements Transport.Receiver, Handover.Protocol {
+final class NodeLoop extends LoopThread implements Transport.Receiver, ClusterLeadership.Protocol {
 
     private final NodeSettings settings;
     private final Host host;

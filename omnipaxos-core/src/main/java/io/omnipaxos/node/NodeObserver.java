@@ -13,9 +13,11 @@ public interface NodeObserver {
     default void synced(Duration time) {}
 
     /**
-     * A planned change of leader has begun here: running work is being ended. Called on a thread of its own.
+     * A planned change of the cluster's leader, or of the holder of a name, has begun here: running work is being ended. Called on
+     * a thread of its own.
      *
      * @param successor who will be asked to take over, possibly this node itself; 0 if nobody
+     * @param reason begins with the name of the leadership, if it has one
      * @param over completes when this node leads no more, with whether work and callbacks ended in time; never fails
      */
     default void handover(long successor, String reason, CompletionStage<Boolean> over) {}

@@ -5,6 +5,7 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.effect.Notice;
 import io.omnipaxos.election.Election;
+import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.node.NodeStatus.PeerStatus;
 import io.omnipaxos.node.NodeStatus.Phase;
@@ -29,7 +30,7 @@ final class NodeStatusReport {
             @Nullable String failure,
             Host host,
             NodeView view,
-            NodeLeadership leadership,
+            LocalLeadership leadership,
             SnapshotStatus snapshots,
             RunningLog.Source source,
             FeatureStatus features,

@@ -5,6 +5,7 @@ import io.omnipaxos.apply.Services;
 import io.omnipaxos.backup.Backup;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.database.LogTables;
+import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.message.MessageLimits;
@@ -44,12 +45,11 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
     private final RunningLog.Source source;
     private final Services services;
     private final @Nullable SessionService sessions;
-    private final LeadershipListener listener;
     private final List<NodeObserver> observers;
 
     private final Host host;
     private final NodeView view;
-    private final NodeLeadership leadership;
+    private final ClusterLeadership leadership;
     private final MemoryRetry failureReport = new MemoryRetry(this::reportFailure);
     private volatile State state = State.NEW;
     private volatile @Nullable Throwable failure;
@@ -152,11 +152,10 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         this.source = source;
         this.services = services;
         this.sessions = SessionService.of(services);
-        this.listener = listener;
         this.observers = List.copyOf(observers);
         this.host = host;
         this.view = new NodeView(host);
-        this.leadership = new NodeLeadership(settings, host, view);
+        this.leadership = new ClusterLeadership(settings, host, view, listener);
     }
 
     /**
@@ -173,7 +172,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         RunningLog.Opener opener = source.prepare();
         try {
             RunningLog started = opener.open(
-                    new RunningLog.Node(settings, host, view, leadership, services, listener, observers, this::failed));
+                    new RunningLog.Node(settings, host, view, leadership, services, observers, this::failed));
             running = started;
             state = State.RUNNING;
             started.begin();
@@ -217,7 +216,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
 
     /** As {@link Leadership#resign()}, but does not log a refusal, so it can be repeated until a candidate exists. */
     public CompletableFuture<Boolean> offerLeadership() {
-        return leadership.offer();
+        return leadership.local().offer();
     }
 
     /** Admits no more leader-only work: {@code isLeader()} is false from now on, while the lease is kept. */
@@ -243,11 +242,11 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         }
         started.stand(false);
         if (sessions == null) {
-            return leadership.request(0, true);
+            return leadership.local().leave();
         }
         CompletableFuture<Void> names = sessions.handOver();
-        started.handover().awaitNames(names);
-        return leadership.request(0, true).thenCombine(names, (given, released) -> given);
+        leadership.awaitNames(names);
+        return leadership.local().leave().thenCombine(names, (given, released) -> given);
     }
 
     /**
@@ -261,7 +260,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         RunningLog started = running;
         return started == null
                 ? CompletableFuture.completedFuture(null)
-                : started.handover().takenOver().thenCompose(taken -> started.sessionsDrained());
+                : leadership.takenOver().thenCompose(taken -> started.sessionsDrained());
     }
 
     /**
@@ -299,7 +298,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
 
     /** Who leads, and admission to leader-only work. */
     public Leadership leadership() {
-        return leadership;
+        return leadership.local();
     }
 
     /**
@@ -480,7 +479,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
                 failureReason(),
                 host,
                 view,
-                leadership,
+                leadership.local(),
                 snapshotStatus(),
                 source,
                 features,

@@ -51,6 +51,7 @@ final class PeerSessions implements SessionLog {
     private final JointShutdown shutdown;
     private final LongSupplier appliedIndex;
     private final BooleanSupplier stalled;
+    private final NodeObserver observer;
     private final long owner;
 
     private @Nullable Renewing renewing;
@@ -76,6 +77,7 @@ final class PeerSessions implements SessionLog {
             AppliedState state,
             LongSupplier appliedIndex,
             BooleanSupplier stalled,
+            NodeObserver observer,
             UUID storage,
             Executor answers) {
         this.settings = settings;
@@ -90,12 +92,18 @@ final class PeerSessions implements SessionLog {
         this.shutdown = new JointShutdown(settings, view, new StoppingNode(), answers);
         this.appliedIndex = appliedIndex;
         this.stalled = stalled;
+        this.observer = observer;
         this.owner = ClusterIdentity.deriveId(storage, loop.boot());
     }
 
     @Override
     public long owner() {
         return owner;
+    }
+
+    @Override
+    public NodeObserver observer() {
+        return observer;
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.omnipaxos.node;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.backup.Backup;
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.leadership.LeadershipListener;
+import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.transport.MessageCounts;
 import io.omnipaxos.transport.PeerConnection;
 import java.util.List;
@@ -35,8 +35,6 @@ interface RunningLog {
     default void condemnStorage(String reason) {}
 
     void stand(boolean stands);
-
-    Handover handover();
 
     /** Completes once a draining leader no longer needs this node. */
     default CompletableFuture<Void> leaderDrained() {
@@ -96,9 +94,8 @@ interface RunningLog {
             NodeSettings settings,
             Host host,
             NodeView view,
-            NodeLeadership leadership,
+            ClusterLeadership leadership,
             Services services,
-            LeadershipListener listener,
             List<NodeObserver> observers,
             BiConsumer<RunningLog, Throwable> broken) {}
 }

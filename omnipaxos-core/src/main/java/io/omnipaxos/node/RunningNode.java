@@ -6,9 +6,11 @@ import io.omnipaxos.apply.ApplyWatch;
 import io.omnipaxos.backup.Backup;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.effect.Failover;
 import io.omnipaxos.effect.Notice;
+import io.omnipaxos.internal.tenure.LeadershipContext;
+import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.leadership.Leader;
-import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.Fingerprint;
@@ -24,6 +26,7 @@ import io.omnipaxos.replica.ReplicaStatus;
 import io.omnipaxos.storage.Storage;
 import io.omnipaxos.storage.StorageException;
 import io.omnipaxos.transport.Transport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -65,7 +68,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     private final NodeSettings settings;
     private final Host host;
     private final NodeView view;
-    private final NodeLeadership leadership;
+    private final ClusterLeadership leadership;
     private final Transport transport;
     private final Storage storage;
     private final UUID storageId;
@@ -90,8 +93,6 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     private final Announcements announcements;
     private final FeatureLevels features;
     private final PeerSessions sessions;
-    private final Callbacks callbacks;
-    private final Handover handover;
     private final Reconfigurations reconfigurations;
     private final Observations observations;
 
@@ -112,11 +113,10 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
             Host host,
             Elections elections,
             NodeView view,
-            NodeLeadership leadership,
+            ClusterLeadership leadership,
             Transport transport,
             Storage openStorage,
             AppliedState state,
-            LeadershipListener listener,
             List<NodeObserver> observers,
             BiConsumer<RunningLog, Throwable> broken) {
         this.settings = settings;
@@ -174,10 +174,8 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         this.startedEmpty = Objects.requireNonNull(view.status()).acceptedIndex() == 0;
         this.features = new FeatureLevels(
                 settings, host, view, state, announcements, this::isFounder, this::append, answerThreads);
-        this.callbacks = new Callbacks(listener, threads.callbacks());
         this.reconfigurations = new Reconfigurations(settings, loop, view, answerThreads);
-        this.handover = new Handover(
-                settings, loop, loop, leadership.admissions(), callbacks, answerThreads, observations, view);
+
         this.snapshots = new SnapshotTaker(
                 settings,
                 storage,
@@ -218,6 +216,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
                 state,
                 applier::appliedIndex,
                 this::isStalled,
+                observations,
                 storageId,
                 answerThreads);
     }
@@ -225,7 +224,10 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     /** Lets everything run. */
     @Override
     public void begin() {
-        leadership.startedWith(handover);
+        leadership.start(
+                loop,
+                new LeadershipContext(
+                        settings, loop, threads.callbacks(), threads.answers(), observations, view::happened));
         EffectRunner runner = new EffectRunner(
                 leadership.admissions()::publish,
                 transport,
@@ -234,7 +236,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
                 this::applyThrough,
                 this,
                 () -> host.nanos(),
-                observations::synced);
+                nanos -> observations.synced(Duration.ofNanos(nanos)));
         loop.filterMessages(this::passes);
         transport.start(new Transport.Receiver() {
             @Override
@@ -292,8 +294,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         // The last task of its thread: a write that is still running must not lose its file.
         storageThread.execute(storage::close);
         threads.stop(storageThread, NodeThreads.END_TIMEOUT, false);
-        callbacks.revoked(reason);
-        handover.close();
+        leadership.stop(reason);
         drainWait.end();
         sessions.close();
         threads.stop(threads.apply(), NodeThreads.END_TIMEOUT, true);
@@ -309,11 +310,6 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     public synchronized void stand(boolean stands) {
         candidacy = stands ? LeaderlessWatch.Candidacy.STANDS : LeaderlessWatch.Candidacy.ENDED;
         loop.own(at -> new Input.Stand(stands, at));
-    }
-
-    @Override
-    public Handover handover() {
-        return handover;
     }
 
     @Override
@@ -595,26 +591,26 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         features.raiseIfAgreed(true);
         sessions.tick();
         if (!sessions.isStopping()) {
-            callbacks.elected(new Tenure(granted.ballot(), granted.fencingToken()));
+            leadership.local().elected(new Tenure(granted.ballot(), granted.fencingToken()));
         }
     }
 
     @Override
     public void ending(Notice.Ending ending) {
         LOG.info("node {} gives leadership up: {}", settings.pid(), ending.reason());
-        handover.begin(ending);
+        leadership.beginHandover(ending.ballot(), ending.successor(), ending.reason());
     }
 
     @Override
     public void endingRefused(Notice.EndingRefused refused) {
-        handover.refused(refused);
+        leadership.local().handoverRefused(refused.reason());
     }
 
     @Override
     public void revoked(Notice.Revoked revoked) {
         LOG.debug("node {} no longer leads: {}", settings.pid(), revoked.reason());
         whyRevoked = revoked.reason();
-        handover.revoked(revoked);
+        leadership.local().revoked(new Tenure(revoked.ballot(), revoked.fencingToken()), revoked.reason());
     }
 
     @Override
@@ -624,13 +620,13 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         LOG.info(
                 "node {} sees {}: {}", settings.pid(), leader == null ? "no leader" : "leader " + leader.pid(), reason);
         loop.publishStatus();
-        callbacks.changed(view.leaderChanged(leader, reason));
-        if (changed.failover() != null) {
-            observations.failedOver(changed.failover());
+        leadership.leaderChanged(leader, reason);
+        Failover failover = changed.failover();
+        if (failover != null) {
+            observations.failedOver(failover.noticed(), failover.elected(), failover.able());
         }
         if (leader != null) {
             sessions.leaderKnown(leader);
-            handover.leaderKnown();
             askAgain(host.nanos());
         }
     }
@@ -719,7 +715,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     /** On the loop's thread, which will step no more. */
     @Override
     public void failed(String reason, Throwable cause) {
-        handover.failed(reason);
+        leadership.failed(reason);
         drainWait.end();
         sessions.close();
         reconfigurations.close(reason);

@@ -40,6 +40,10 @@ public interface SessionLog {
 
     /** Tells the log of a process that is shutting down whether its names or locks still need a leader and a quorum. */
     default void draining(boolean draining) {}
+    /** Returns the observer for the handovers of names. Its methods must not block or throw. */
+    default NodeObserver observer() {
+        return new NodeObserver() {};
+    }
 
     /** Returns whether this process must stop using a session before its lease ends, because the log has lost entries. */
     default boolean isLost(Session session) {

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of {@link LogTables} on maps. */
-final class MemoryTables implements LogTables {
+public final class MemoryTables implements LogTables {
 
     private final TreeMap<Long, LogRow> rows = new TreeMap<>();
     private final Map<Long, SessionRow> sessions = new TreeMap<>();

@@ -130,7 +130,9 @@ enum Mutation {
             "        current.revoke(reason);\n        present = null;\n        parts.gate().release(",
             "        parts.gate().release("),
     RELEASED_WITHOUT_DRAINING(
-            "node/Handover", "CompletableFuture.allOf(told, drained,", "CompletableFuture.allOf(told,"),
+            "internal/tenure/LocalLeadership",
+            "CompletableFuture.allOf(returned, begun.drained,",
+            "CompletableFuture.allOf(returned,"),
     LEASE_KEPT_OVER_THE_END_OF_A_CONFIGURATION("replica/OwnLeadership", "            current.close(reason);\n", ""),
     LEADERSHIP_GRANTED_BEFORE_ITS_ENTRY_IS_APPLIED(
             "replica/LeadershipState", " && appliedIndex >= leadershipIndex) {", ") {"),
@@ -241,8 +243,8 @@ enum Mutation {
             "node/PeerSessions", "new ClockReading(message.sentNanos(), message.sentMillis())", "host.now()"),
     SESSION_NAME_RELEASED_BEFORE_THE_DRAIN(
             "coordination/NamedLeadership",
-            "draining.callbackDone && draining.workDone &&",
-            "draining.callbackDone &&"),
+            "local.beginUnlimitedHandover(ending.ballot(), successor, reason);",
+            "local.beginUnlimitedHandover(ending.ballot(), successor, reason); release(ending.ballot(), 0);"),
     SESSION_RELEASED_NAME_RESUMED(
             "coordination/NamedLeadership", "session != null && token > endedToken", "session != null && token != 0"),
     SESSION_LATE_RELEASE_ENDS_THE_NEXT_TENURE(

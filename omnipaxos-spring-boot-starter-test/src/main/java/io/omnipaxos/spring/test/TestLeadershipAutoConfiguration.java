@@ -7,6 +7,7 @@ import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.memorylog.MemoryLog;
 import io.omnipaxos.node.Committed;
+import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -45,12 +47,17 @@ final class TestLeadershipAutoConfiguration {
         Long pid = properties.pid();
         long own = pid == null ? 1 : pid;
         return NodeSettings.defaults(
-                properties.clusterId(), own, new ClusterConfiguration(1, List.of(own), Quorums.majority(1)));
+                        properties.clusterId(), own, new ClusterConfiguration(1, List.of(own), Quorums.majority(1)))
+                .toBuilder()
+                .drainTimeout(properties.handover().drainTimeout())
+                .revokeTimeout(properties.callback().revokeTimeout())
+                .interruptsOnLoss(properties.lease().interruptOnLoss())
+                .build();
     }
 
     @Bean
     TestNode omniPaxosTestNode(NodeSettings settings, ContextServices services) {
-        return new TestNode(settings.pid(), services::forStart, TestNode.TIMEOUT);
+        return new TestNode(settings, services::forStart, TestNode.TIMEOUT);
     }
 
     @Bean
@@ -80,9 +87,8 @@ final class TestLeadershipAutoConfiguration {
     }
 
     @Bean
-    TestLeadership testLeadership(
-            NodeSettings settings, LeadershipCallbacks callbacks, TestNode node, TestSessions sessions) {
-        return new TestLeadership(settings, callbacks, node, sessions.names());
+    TestLeadership testLeadership(LeadershipCallbacks callbacks, TestNode node, TestSessions sessions) {
+        return new TestLeadership(callbacks, sessions.observers(), node, sessions.names());
     }
 
     @Bean
@@ -100,17 +106,22 @@ final class TestLeadershipAutoConfiguration {
 
     @Bean
     @Lazy(false)
-    TestSessions testSessions(NodeSettings settings, Coordinator coordinator, MemoryLog log) {
-        return new TestSessions(new TestNames(settings.pid(), coordinator), settings, log);
+    TestSessions testSessions(
+            NodeSettings settings, Coordinator coordinator, MemoryLog log, ObjectProvider<NodeObserver> observers) {
+        return new TestSessions(
+                new TestNames(settings, coordinator),
+                settings,
+                log,
+                observers.orderedStream().toList());
     }
 
     /** Not a {@link Leaderships} itself, so that the application finds only one. */
-    private record TestSessions(TestNames names, NodeSettings settings, MemoryLog log)
+    private record TestSessions(TestNames names, NodeSettings settings, MemoryLog log, List<NodeObserver> observers)
             implements SmartInitializingSingleton {
 
         @Override
         public void afterSingletonsInstantiated() {
-            log.startSessions(settings).join();
+            log.startSessions(settings, observers).join();
         }
     }
 

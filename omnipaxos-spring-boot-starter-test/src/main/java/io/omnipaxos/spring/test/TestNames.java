@@ -2,6 +2,7 @@ package io.omnipaxos.spring.test;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.Leader;
@@ -12,6 +13,7 @@ import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
+import io.omnipaxos.node.NodeSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,13 +35,15 @@ import org.jspecify.annotations.Nullable;
 final class TestNames implements Leaderships {
 
     private final long pid;
+    private final Duration revokeTimeout;
     private final Coordinator coordinator;
     private final Leaderships real;
     private final Set<String> elected = ConcurrentHashMap.newKeySet();
     private final Map<String, Name> declared = new ConcurrentHashMap<>();
 
-    TestNames(long pid, Coordinator coordinator) {
-        this.pid = pid;
+    TestNames(NodeSettings settings, Coordinator coordinator) {
+        this.pid = settings.pid();
+        this.revokeTimeout = settings.revokeTimeout();
         this.coordinator = coordinator;
         this.real = coordinator.leaderships();
         coordinator.restrictTo(elected::contains);
@@ -110,7 +114,7 @@ final class TestNames implements Leaderships {
 
     private Name declare(String name) {
         Leadership leadership = real.get(name);
-        return declared.computeIfAbsent(name, added -> new Name(added, leadership));
+        return declared.computeIfAbsent(name, added -> new Name(added, (LocalLeadership) leadership));
     }
 
     @Override
@@ -167,11 +171,11 @@ final class TestNames implements Leaderships {
     private final class Name implements Leadership {
 
         private final String name;
-        private final Leadership own;
+        private final LocalLeadership own;
         private final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
         private volatile @Nullable Leader other;
 
-        Name(String name, Leadership own) {
+        Name(String name, LocalLeadership own) {
             this.name = name;
             this.own = own;
         }
@@ -249,10 +253,14 @@ final class TestNames implements Leaderships {
                 return CompletableFuture.completedFuture(false);
             }
             coordinator.restrictTo(elected::contains);
-            return coordinator.settled().thenApplyAsync(settled -> {
-                follow(successor, "'" + name + "' was transferred");
-                return true;
-            });
+            return own.leave()
+                    .thenCompose(released -> coordinator
+                            .settled()
+                            .completeOnTimeout(null, revokeTimeout.toNanos(), TimeUnit.NANOSECONDS))
+                    .thenApplyAsync(settled -> {
+                        follow(successor, "'" + name + "' was transferred");
+                        return true;
+                    });
         }
     }
 }

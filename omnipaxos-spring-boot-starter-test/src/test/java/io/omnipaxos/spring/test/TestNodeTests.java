@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.node.Committed;
+import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.statemachine.StateMachine;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +22,10 @@ import org.junit.jupiter.api.Timeout;
 class TestNodeTests {
 
     private final Stuck machine = new Stuck();
-    private final TestNode node = new TestNode(1, () -> Services.of(machine), Duration.ofMillis(1));
+    private final TestNode node = new TestNode(
+            NodeSettings.defaults("test", 1, ClusterConfiguration.majority(1, List.of(1L))),
+            () -> Services.of(machine),
+            Duration.ofMillis(1));
 
     @AfterEach
     void end() {

@@ -1,4 +1,4 @@
-package io.omnipaxos.node;
+package io.omnipaxos.internal.concurrent;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Reports a failure even if the heap is full, by waiting for memory and trying again. Create it in advance: loading a
  * class or linking a lambda needs memory too.
  */
-final class MemoryRetry {
+public final class MemoryRetry {
 
     private static final int HEADROOM_BYTES = 1 << 20;
     private static final long PAUSE_MILLIS = 100;
@@ -19,12 +19,12 @@ final class MemoryRetry {
     private volatile byte @Nullable [] headroom;
 
     /** @param report must tolerate being repeated after it ran in part */
-    MemoryRetry(Consumer<Throwable> report) {
+    public MemoryRetry(Consumer<Throwable> report) {
         this.report = report;
     }
 
     /** Returns when the failure has been reported or the thread is interrupted. */
-    void report(Throwable failure) {
+    public void report(Throwable failure) {
         do {
             try {
                 // A class whose initializer runs out of memory is unusable for good, so do not start without room.

@@ -1,9 +1,11 @@
-package io.omnipaxos.node;
+package io.omnipaxos.internal.tenure;
 
-import io.omnipaxos.effect.Failover;
+import io.omnipaxos.internal.concurrent.MemoryRetry;
+import io.omnipaxos.node.NodeObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -11,46 +13,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Calls the observers so that they can do neither the node nor each other any harm. */
-final class Observations {
+public final class Observations implements NodeObserver {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Observations.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.Observations");
 
     private final List<NodeObserver> observers;
     private final Executor threads;
     private final AtomicBoolean complained = new AtomicBoolean();
 
     /** @param threads for calls that may take their time */
-    Observations(List<NodeObserver> observers, Executor threads) {
+    public Observations(List<NodeObserver> observers, Executor threads) {
         this.observers = observers;
         this.threads = threads;
     }
 
-    void synced(long nanos) {
-        tell(observer -> observer.synced(Duration.ofNanos(nanos)));
+    @Override
+    public void synced(Duration time) {
+        tell(observer -> observer.synced(time));
     }
 
-    void failed(Throwable cause) {
+    @Override
+    public void failed(Throwable cause) {
         later(() -> tell(observer -> new MemoryRetry(observer::failed).report(cause)));
     }
 
-    void failedOver(Failover failover) {
-        later(() -> tell(observer -> observer.failedOver(failover.noticed(), failover.elected(), failover.able())));
+    @Override
+    public void failedOver(Duration noticed, Duration elected, Duration able) {
+        later(() -> tell(observer -> observer.failedOver(noticed, elected, able)));
     }
 
-    /**
-     * Tells that a handover has begun.
-     *
-     * @return to be given to {@link #over} when it has ended
-     */
-    CompletableFuture<Boolean> handover(long successor, String reason) {
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        // Nobody but the node completes the original.
-        later(() -> tell(observer -> observer.handover(successor, reason, over.minimalCompletionStage())));
-        return over;
-    }
-
-    void over(CompletableFuture<Boolean> handover, boolean inTime) {
-        later(() -> handover.complete(inTime));
+    @Override
+    public void handover(long successor, String reason, CompletionStage<Boolean> over) {
+        CompletableFuture<Boolean> observed = new CompletableFuture<>();
+        later(() -> tell(observer -> observer.handover(successor, reason, observed.minimalCompletionStage())));
+        CompletionStage<Void> unused = over.thenAccept(inTime -> later(() -> observed.complete(inTime)));
     }
 
     private void later(Runnable task) {

@@ -1,8 +1,9 @@
-package io.omnipaxos.node;
+package io.omnipaxos.internal.tenure;
 
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
@@ -18,6 +19,8 @@ import org.openjdk.jcstress.infra.results.L_Result;
 /** The loop tells, and the thread for callbacks is at it meanwhile. */
 public final class CallbacksStress {
 
+    private static final Ballot BALLOT = new Ballot(1, 1, 0, 1);
+
     private CallbacksStress() {}
 
     @JCStressTest
@@ -27,17 +30,18 @@ public final class CallbacksStress {
     public static class TwoTenures implements LeadershipListener {
 
         private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-        private final Callbacks callbacks = new Callbacks(this, waiting::add);
+        private final Listeners listeners = new Listeners(new LeadershipLog(""));
         private final StringBuilder told = new StringBuilder();
 
         @Actor
         public void loop() {
-            callbacks.elected(new Tenure(StressNodes.BALLOT, 1));
+            listeners.add(this, null);
+            listeners.elected(waiting::add, new Tenure(BALLOT, 1));
             // A planned end, and the lost lease that follows it.
-            callbacks.revoked("handed over");
-            callbacks.revoked("lost");
-            callbacks.elected(new Tenure(StressNodes.BALLOT, 2));
-            callbacks.revoked("stopped");
+            listeners.revoked(waiting::add, "handed over");
+            listeners.revoked(waiting::add, "lost");
+            listeners.elected(waiting::add, new Tenure(BALLOT, 2));
+            listeners.revoked(waiting::add, "stopped");
         }
 
         @Actor

@@ -1,0 +1,73 @@
+package io.omnipaxos.internal.tenure;
+
+import io.omnipaxos.node.NodeEvent;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The messages of a leadership. Those of a named leadership differ only in their prefix and logger. */
+final class LeadershipLog {
+
+    // Applications configure these loggers by name.
+    private static final Logger CLUSTER = LoggerFactory.getLogger("io.omnipaxos.node.Handover");
+    private static final Logger NAMES = LoggerFactory.getLogger("io.omnipaxos.coordination.Coordinator");
+
+    private final String name;
+    private final Logger logger;
+
+    LeadershipLog(String name) {
+        this.name = name;
+        this.logger = name.isEmpty() ? CLUSTER : NAMES;
+    }
+
+    /** Prefixes a message with the name of the leadership, if it has one. */
+    String named(String message) {
+        return name.isEmpty() ? message : "Leadership '" + name + "': " + message;
+    }
+
+    void handoverRefused(LeadershipContext context, String reason) {
+        String message = named("leadership is not handed over: " + reason);
+        logger.info("{}", message);
+        context.events().accept(NodeEvent.Kind.HANDOVER, message);
+    }
+
+    void callbackIsLate(LeadershipContext context) {
+        String message = named("the revoked callback did not return within "
+                + text(context.settings().revokeTimeout()));
+        context.events().accept(NodeEvent.Kind.HANDOVER, message);
+        logger.error("{}: leadership is given up anyway", message);
+    }
+
+    void workIsLate(LeadershipContext context, List<String> interrupted) {
+        String message = named(
+                "leader-only work did not end within " + text(context.settings().drainTimeout()));
+        context.events().accept(NodeEvent.Kind.HANDOVER, message + " and was interrupted: " + interrupted);
+        logger.error(
+                "{}: leadership is given up anyway, and only the fencing token protects what that work still writes. Interrupted: {}",
+                message,
+                interrupted);
+    }
+
+    void interruptedOnLoss(LeadershipContext context, List<String> interrupted) {
+        String message = "node " + context.settings().pid() + " lost its lease while leader-only work was running";
+        logger.warn("{}. Interrupted: {}", named(message), interrupted);
+        context.events()
+                .accept(
+                        NodeEvent.Kind.LEADER,
+                        named("leader-only work was interrupted because the lease was lost: " + interrupted));
+    }
+
+    void listenerFailed(String event, Throwable failure) {
+        logger.error(
+                "{}; nothing else is affected",
+                named("a leadership listener failed on the event '" + event + "'"),
+                failure);
+    }
+
+    /** Formats a duration as in a property. */
+    private static String text(Duration duration) {
+        long millis = duration.toMillis();
+        return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
+    }
+}

@@ -1,0 +1,327 @@
+package io.omnipaxos.internal.tenure;
+
+import io.omnipaxos.admission.Admissions;
+import io.omnipaxos.admission.LeaseClock;
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.concurrent.MemoryRetry;
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.LeaderChange;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeadershipListener;
+import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.leadership.Tenure;
+import io.omnipaxos.node.NodeEvent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One leadership in this process: the cluster's, a name, or that of a test. It admits work while the lease holds. In a handover it
+ * stops admitting, waits for running work and for the revoked callbacks, each within its timeout, and only then lets the
+ * {@link Grantor} release the lease.
+ *
+ * <p>The methods of {@link Leadership} are thread-safe. The grantor calls the others on the context's loop, unless a method says
+ * otherwise.
+ */
+public final class LocalLeadership implements Leadership {
+
+    private final String name;
+    private final LeaseClock clock;
+    private final Grantor grantor;
+    private final Admissions admissions;
+    private final LeadershipLog log;
+    private final Listeners listeners;
+
+    private volatile @Nullable Started started;
+    private @Nullable Handover handover;
+    private Ballot firstAwaited = Ballot.NONE;
+
+    /** The state that belongs to one start of the node. */
+    private record Started(LeadershipContext context, HandoverRequests requests, MemoryRetry releaseFailure) {}
+
+    /** A planned end of a tenure. */
+    private static final class Handover {
+
+        private final Ballot ballot;
+        private final long successor;
+
+        /** Completes with whether work and callbacks ended in time. */
+        private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+
+        private final CompletableFuture<Void> drained = new CompletableFuture<>();
+        private boolean limited;
+        private boolean late;
+        private volatile boolean released;
+
+        Handover(Ballot ballot, long successor) {
+            this.ballot = ballot;
+            this.successor = successor;
+        }
+    }
+
+    /** @param name empty for the leadership of the cluster */
+    public LocalLeadership(String name, LeaseClock clock, Grantor grantor) {
+        this.name = name;
+        this.clock = clock;
+        this.grantor = grantor;
+        this.admissions = new Admissions(clock, this::refusal);
+        this.log = new LeadershipLog(name);
+        this.listeners = new Listeners(log);
+    }
+
+    /** Returns the admissions, to which the grantor publishes each lease. Thread-safe. */
+    public Admissions admissions() {
+        return admissions;
+    }
+
+    /** Adds a listener. If this node leads, the listener receives {@code elected} first. */
+    public Leaderships.Registration addListener(LeadershipListener listener) {
+        Started current = started;
+        return listeners.add(
+                listener, current == null ? null : current.context().callbacks());
+    }
+
+    /** Begins to use the threads of a node. A leadership can be started again after {@link #stop}. */
+    public void start(LeadershipContext context) {
+        started = new Started(
+                context, new HandoverRequests(grantor, context, log), new MemoryRetry(context.loop()::fail));
+    }
+
+    /** Begins a tenure, whose lease has been published. Has no effect during a tenure. */
+    public void elected(Tenure tenure) {
+        listeners.elected(started().context().callbacks(), tenure);
+    }
+
+    public void leaderChanged(LeaderChange change) {
+        listeners.call(started().context().callbacks(), "changed", listener -> listener.changed(change));
+    }
+
+    /**
+     * Begins a handover. Work that outlasts the drain timeout is interrupted.
+     *
+     * @param successor the pid of the node that is asked to take over, or 0
+     */
+    public void beginHandover(Ballot ballot, long successor, String reason) {
+        beginUnlimitedHandover(ballot, successor, reason);
+        limitHandover();
+    }
+
+    /** As {@link #beginHandover}, but waits for work without a timeout until {@link #limitHandover} is called. */
+    public void beginUnlimitedHandover(Ballot ballot, long successor, String reason) {
+        Started current = started();
+        LeadershipContext context = current.context();
+        Handover begun = new Handover(ballot, successor);
+        handover = begun;
+        current.requests().handoverBegan();
+        context.observer().handover(successor, log.named(reason), begun.over);
+        context.events().accept(NodeEvent.Kind.HANDOVER, log.named("a handover begins: " + reason));
+        admissions.stopFor(ballot);
+        CompletableFuture<Void> returned = context.bounded(
+                listeners.revoked(context.callbacks(), reason),
+                context.settings().revokeTimeout(),
+                () -> {
+                    begun.late = true;
+                    log.callbackIsLate(context);
+                });
+        CompletableFuture<Void> unused = drained(ballot).thenRun(() -> begun.drained.complete(null));
+        unused = CompletableFuture.allOf(returned, begun.drained, grantor.readyToRelease())
+                .thenRun(() -> {
+                    begun.released = true;
+                    grantor.release(ballot, successor);
+                })
+                // Without the release this node would keep a lease under which it admits no work.
+                .exceptionally(failure -> {
+                    current.releaseFailure().report(failure);
+                    return null;
+                });
+    }
+
+    /** Starts the drain timeout of the handover in progress, if there is one without it. */
+    public void limitHandover() {
+        Started current = started();
+        Handover running = handover;
+        if (running != null && !running.limited) {
+            running.limited = true;
+            LeadershipContext context = current.context();
+            context.limit(running.drained, context.settings().drainTimeout(), () -> {
+                if (current.equals(started)) {
+                    interruptLateWork(context, running);
+                }
+            });
+        }
+    }
+
+    /** The lease may have run out during the handover, and this node may lead again. That later work is not interrupted. */
+    private void interruptLateWork(LeadershipContext context, Handover running) {
+        List<String> interrupted = admissions.interruptRunning(running.ballot);
+        if (!interrupted.isEmpty()) {
+            running.late = true;
+            log.workIsLate(context, interrupted);
+        }
+    }
+
+    public void handoverRefused(String reason) {
+        started().requests().refused(reason);
+    }
+
+    public boolean isHandingOver() {
+        return handover != null;
+    }
+
+    /** Ends a tenure, whose lease has been withdrawn, after a handover or because the lease was lost. */
+    public void revoked(Tenure tenure, String reason) {
+        Started current = started();
+        LeadershipContext context = current.context();
+        CompletableFuture<Void> unused = listeners.revoked(context.callbacks(), reason);
+        if (context.settings().interruptsOnLoss() && (handover == null || !handover.released)) {
+            List<String> interrupted = admissions.interruptRunning(tenure.ballot());
+            if (!interrupted.isEmpty()) {
+                log.interruptedOnLoss(context, interrupted);
+            }
+        }
+        unused = context.bounded(drained(tenure.ballot()), context.settings().drainTimeout(), () -> {})
+                .thenRun(() -> {
+                    if (current.equals(started)) {
+                        listeners.call(context.callbacks(), "ended", listener -> listener.ended(tenure));
+                    }
+                });
+        endHandover(current);
+    }
+
+    private void endHandover(Started current) {
+        Handover ended = handover;
+        handover = null;
+        if (ended != null) {
+            ended.over.complete(!ended.late);
+            current.requests().handoverEnded(grantor.nextLeader(ended.successor));
+        }
+    }
+
+    /** Ends the tenure and all requests at once, because the grantor will not respond any more. Can be repeated. */
+    public void abort(String reason) {
+        Started current = started;
+        admissions.publish(null);
+        if (current != null) {
+            CompletableFuture<Void> unused = listeners.revoked(current.context().callbacks(), reason);
+            endHandover(current);
+            current.requests().close();
+        }
+    }
+
+    /** As {@link #abort}. Afterwards no work is interrupted and no listener is called. */
+    public void stop(String reason) {
+        abort(reason);
+        started = null;
+    }
+
+    /** Stops waiting for the work of tenures before this ballot. */
+    public void ignoreWorkBefore(Ballot ballot) {
+        firstAwaited = ballot;
+    }
+
+    private CompletableFuture<Void> drained(Ballot last) {
+        return admissions.drained(firstAwaited, last);
+    }
+
+    private Started started() {
+        return Objects.requireNonNull(started, "the leadership is not started");
+    }
+
+    @Override
+    public boolean isLeader() {
+        return admissions.usableLease() != null;
+    }
+
+    @Override
+    public Optional<Leader> leader() {
+        Lease own = admissions.usableLease();
+        return own != null ? Optional.of(new Leader(grantor.pid(), own.ballot())) : otherLeader();
+    }
+
+    /** Returns the known leader, unless that is this node. Thread-safe. */
+    public Optional<Leader> otherLeader() {
+        Leader known = grantor.knownLeader();
+        return known == null || known.pid() == grantor.pid() ? Optional.empty() : Optional.of(known);
+    }
+
+    @Override
+    public long fencingToken() {
+        return admissions.boundToken();
+    }
+
+    @Override
+    public OptionalLong findFencingToken() {
+        return admissions.findBoundToken();
+    }
+
+    @Override
+    public Optional<Duration> leaseRemaining() {
+        Lease held = admissions.heldLease();
+        return held == null ? Optional.empty() : Optional.of(Duration.ofNanos(held.remainingNanos(clock.now())));
+    }
+
+    @Override
+    public boolean holdsLease(long fencingToken) {
+        Lease held = admissions.heldLease();
+        return held != null && held.fencingToken() == fencingToken;
+    }
+
+    @Override
+    public Admission admit() {
+        return grantor.decorate(admissions.admit());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> resign() {
+        return request(0, false, false);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> transferTo(long pid) {
+        String invalid = grantor.invalidSuccessor(pid);
+        if (invalid != null) {
+            return CompletableFuture.failedFuture(new IllegalArgumentException(invalid));
+        }
+        return pid == grantor.pid() ? CompletableFuture.completedFuture(false) : request(pid, false, false);
+    }
+
+    /** As {@link #resign()}, but a refusal is not logged, so that the caller can repeat the request. Thread-safe. */
+    public CompletableFuture<Boolean> offer() {
+        return request(0, false, true);
+    }
+
+    /** As {@link #offer()}, even without a successor, and also if admission has already stopped. Thread-safe. */
+    public CompletableFuture<Boolean> leave() {
+        return request(0, true, true);
+    }
+
+    private CompletableFuture<Boolean> request(long successor, boolean evenIfNobodyFollows, boolean quiet) {
+        Started current = started;
+        return current == null || (!isLeader() && !evenIfNobodyFollows)
+                ? CompletableFuture.completedFuture(false)
+                : current.requests().submit(successor, evenIfNobodyFollows, quiet);
+    }
+
+    private NotLeaderException refusal() {
+        Leader known = leader().orElse(null);
+        if (name.isEmpty()) {
+            return Admissions.refusal(grantor.pid(), known);
+        }
+        return new NotLeaderException(
+                "This node does not hold leadership '" + name + "' now; "
+                        + (known == null ? "no holder is known" : "node " + known.pid() + " holds it"),
+                known);
+    }
+
+    @Override
+    public String toString() {
+        return name.isEmpty() ? "Leadership of the cluster" : "Leadership '" + name + "'";
+    }
+}
