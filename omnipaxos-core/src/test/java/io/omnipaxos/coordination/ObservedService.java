@@ -82,11 +82,11 @@ record ObservedService(Coordinator coordinator, Observer observer) implements Se
         return coordinator.boundTokens();
     }
 
-    private record Log(SessionLog log, Observer observer) implements SessionLog {
+    private record Log(SessionLog log, Observer listener) implements SessionLog {
 
         @Override
         public CompletableFuture<Committed> append(int service, byte[] command) {
-            return observer.append(log, command);
+            return listener.append(log, command);
         }
 
         @Override
@@ -111,7 +111,7 @@ record ObservedService(Coordinator coordinator, Observer observer) implements Se
 
         @Override
         public void renew(Session session, Consumer<Lease> confirmed) {
-            observer.renew(log, session, confirmed);
+            listener.renew(log, session, confirmed);
         }
 
         @Override
