@@ -2,6 +2,7 @@ package io.omnipaxos.node;
 
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.Announcement;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class Announcements implements FeatureLevels.Members {
     private static final int MAX_PEERS = 1024;
 
     private final NodeSettings settings;
+    private final ReplicaView view;
     private final int supportedLevel;
     private final int allowedLevel;
     private final Map<Long, Peer> peers = new ConcurrentSkipListMap<>();
@@ -60,7 +62,8 @@ final class Announcements implements FeatureLevels.Members {
     }
 
     /** @param boot identifies this start, so that a response to an earlier one confirms nothing */
-    Announcements(NodeSettings settings, Services services, long boot) {
+    Announcements(NodeSettings settings, ReplicaView view, Services services, long boot) {
+        this.view = view;
         this.settings = settings;
         this.supportedLevel = services.supportedLevel();
         this.allowedLevel = services.allowedLevel();
@@ -132,18 +135,36 @@ final class Announcements implements FeatureLevels.Members {
     }
 
     @Override
-    public boolean wasHeard(long pid) {
+    public List<Long> peers() {
+        return view.configuration().peersOf(settings.pid());
+    }
+
+    /** Every release sends messages while it runs. */
+    @Override
+    public List<Long> startedPeers() {
+        ClusterConfiguration configuration = view.configuration();
+        List<Long> all = configuration.peersOf(settings.pid());
+        List<Long> heard = all.stream().filter(this::wasHeard).toList();
+        Quorums quorums = configuration.quorums();
+        return heard.size() + 1 >= Math.max(quorums.read(), quorums.write()) ? heard : all;
+    }
+
+    private boolean wasHeard(long pid) {
         Peer peer = peers.get(pid);
         return peer != null && peer.heard;
     }
 
     /** The announcements that have not expired, by pid. */
     @Override
-    public synchronized Map<Long, Announcement> latest() {
-        Map<Long, Announcement> latest = new TreeMap<>();
+    public synchronized Map<Long, FeatureLevels.Support> latest() {
+        Map<Long, FeatureLevels.Support> latest = new TreeMap<>();
         peers.forEach((pid, peer) -> {
-            if (peer.latest != null) {
-                latest.put(pid, peer.latest);
+            Announcement known = peer.latest;
+            if (known != null) {
+                latest.put(
+                        pid,
+                        new FeatureLevels.Support(
+                                known.version(), known.supportedLevel(), known.allowedLevel(), known.founder()));
             }
         });
         return latest;
@@ -205,13 +226,8 @@ final class Announcements implements FeatureLevels.Members {
     private static void checkRelease(long pid, Peer peer, int level) {
         boolean tooOld = peer.latest == null ? peer.unanswered > ATTEMPTS : peer.latest.supportedLevel() < level;
         if (tooOld && !peer.refused) {
-            LOG.error("{}", refusal(pid, level));
+            LOG.error("{}", FeatureLevels.refusal(pid, level));
         }
         peer.refused = tooOld;
-    }
-
-    static String refusal(long pid, int level) {
-        return "Node " + pid + " is refused: it does not announce support for feature level " + level
-                + ". Start it with release " + LibraryVersion.VALUE + " or later; it can keep its storage";
     }
 }

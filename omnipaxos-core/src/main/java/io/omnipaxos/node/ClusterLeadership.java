@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ final class ClusterLeadership implements Grantor {
 
     private final NodeSettings settings;
     private final NodeView view;
+    private final Supplier<List<Long>> members;
     private final LocalLeadership local;
 
     private volatile @Nullable Started started;
@@ -38,12 +40,20 @@ final class ClusterLeadership implements Grantor {
         void release(Ballot ballot, long successor);
 
         /** Returns whether this node is about to become leader. */
-        boolean isTakingOver();
+        default boolean isTakingOver() {
+            return false;
+        }
     }
 
     private record Started(Protocol protocol, LeadershipContext context) {}
 
-    ClusterLeadership(NodeSettings settings, Host host, NodeView view, LeadershipListener listener) {
+    ClusterLeadership(
+            NodeSettings settings,
+            Host host,
+            NodeView view,
+            Supplier<List<Long>> members,
+            LeadershipListener listener) {
+        this.members = members;
         this.settings = settings;
         this.view = view;
         this.local = new LocalLeadership("", host, this);
@@ -143,10 +153,10 @@ final class ClusterLeadership implements Grantor {
 
     @Override
     public @Nullable String invalidSuccessor(long pid) {
-        List<Long> members = view.configuration(settings).nodes();
-        return members.contains(pid)
+        List<Long> pids = members.get();
+        return pids.contains(pid)
                 ? null
-                : "node " + pid + " is not a member: leadership can be transferred to one of " + members;
+                : "node " + pid + " is not a member: leadership can be transferred to one of " + pids;
     }
 
     @Override

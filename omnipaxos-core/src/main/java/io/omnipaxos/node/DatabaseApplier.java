@@ -4,6 +4,7 @@ import io.omnipaxos.apply.AppliedState;
 import io.omnipaxos.apply.CommandReplay;
 import io.omnipaxos.apply.SnapshotSource;
 import io.omnipaxos.backup.Backup;
+import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.database.Checkpoint;
 import io.omnipaxos.database.DatabaseException;
 import io.omnipaxos.database.DatabaseReplica;
@@ -11,6 +12,7 @@ import io.omnipaxos.database.StoredSnapshot;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.LogReader;
+import io.omnipaxos.storage.SnapshotWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,15 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies the rows of a database log on the applying thread, in the order of the calls, and takes snapshots between rows. */
-final class DatabaseApplier implements AppliedState.Results {
+final class DatabaseApplier implements LogApplier, AppliedState.Results {
 
     private static final Logger LOG = LoggerFactory.getLogger(OmniPaxosNode.class);
     private static final long MAX_QUEUED_BYTES = 16 << 20;
 
-    private final NodeSettings settings;
+    private final NodeRuntime runtime;
     private final AppliedState state;
     private final DatabaseReplica replica;
-    private final PendingAppends appends;
+    private final DatabaseBackups backups;
     private final Executor thread;
     private final Consumer<Throwable> failed;
     private final SnapshotTaker snapshots;
@@ -58,32 +60,25 @@ final class DatabaseApplier implements AppliedState.Results {
     /** False while a snapshot remains to be loaded. */
     private boolean usable;
 
-    DatabaseApplier(
-            RunningLog.Node node,
-            AppliedState state,
-            DatabaseReplica replica,
-            PendingAppends appends,
-            NodeThreads threads,
-            Consumer<Throwable> failed) {
-        this.settings = node.settings();
-        this.state = state;
+    DatabaseApplier(NodeRuntime runtime, DatabaseReplica replica, DatabaseBackups backups, Consumer<Throwable> failed) {
+        this.runtime = runtime;
+        this.state = runtime.state();
         this.replica = replica;
-        this.appends = appends;
-        this.thread = threads.apply();
+        this.backups = backups;
+        this.thread = runtime.threads().apply();
         this.failed = failed;
-        this.snapshots = new SnapshotTaker(
-                settings,
-                (index, configuration) ->
-                        replica.beginSnapshot(Objects.requireNonNull(captured), stored -> latest = stored),
-                threads.snapshots(),
-                threads.answers(),
-                index -> {},
-                reason -> node.view().happened(NodeEvent.Kind.SNAPSHOT_FAILURE, reason));
+        this.snapshots = runtime.snapshots();
         this.commits = new CommitStream(
-                recent, recent::compactedIndex, CommandReplay::new, this::execute, () -> {}, threads.answers());
+                recent,
+                recent::compactedIndex,
+                CommandReplay::new,
+                this::execute,
+                () -> {},
+                runtime.threads().answers());
     }
 
-    long appliedIndex() {
+    @Override
+    public long appliedIndex() {
         return appliedIndex;
     }
 
@@ -91,16 +86,14 @@ final class DatabaseApplier implements AppliedState.Results {
         return queuedBytes.get() < MAX_QUEUED_BYTES;
     }
 
-    CommitStream commits() {
+    @Override
+    public CommitStream commits() {
         return commits;
     }
 
-    SnapshotStatus snapshotStatus() {
-        return snapshots.status();
-    }
-
     /** Returns the snapshot that this replica wrote or loaded last. */
-    LogReader latestSnapshot() {
+    @Override
+    public LogReader storedSnapshots() {
         return Objects.requireNonNull(latest);
     }
 
@@ -201,12 +194,6 @@ final class DatabaseApplier implements AppliedState.Results {
         });
     }
 
-    CompletableFuture<Long> snapshot() {
-        CompletableFuture<Long> covered = snapshots.wanted();
-        execute(this::offerSnapshot);
-        return covered;
-    }
-
     /** Takes a snapshot if one is due or requested. Called on the applying thread. */
     void offerSnapshot() {
         Checkpoint at = applied;
@@ -214,7 +201,7 @@ final class DatabaseApplier implements AppliedState.Results {
             snapshots.refuse("this replica has not read the log yet");
             return;
         }
-        snapshots.offer(at.index(), settings.configuration(), () -> {
+        snapshots.offer(at.index(), runtime.node().settings().configuration(), () -> {
             captured = at;
             return state.snapshot();
         });
@@ -223,18 +210,32 @@ final class DatabaseApplier implements AppliedState.Results {
     @Override
     public void committed(Command command, long index, byte[] result) {
         recent.add(index, command);
-        appends.committed(command.id(), new Committed(index, result));
+        runtime.committed(command, index, result);
     }
 
     @Override
     public void stale(Command command, long newestToken) {
-        appends.stale(command.id(), newestToken);
+        runtime.stale(command, newestToken);
     }
 
-    void close(String reason) {
+    @Override
+    public void offerSnapshotSoon() {
+        execute(this::offerSnapshot);
+    }
+
+    @Override
+    public SnapshotWriter beginSnapshot(long index, ClusterConfiguration configuration) {
+        return replica.beginSnapshot(Objects.requireNonNull(captured), stored -> latest = stored);
+    }
+
+    @Override
+    public CompletableFuture<Backup> supervise(CompletableFuture<Backup> backup) {
+        return backups.watch(backup, runtime.node().host().nanos());
+    }
+
+    @Override
+    public void stop(String reason) {
         stopped = true;
-        snapshots.close(reason);
-        commits.close(reason);
     }
 
     private void execute(Runnable task) {

@@ -5,7 +5,6 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.database.ClusterView;
 import io.omnipaxos.effect.Failover;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Tenure;
 import java.time.Duration;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Turns the assignments that a replica reads into leases, callbacks and handovers. A leadership that has ended here is never
  * resumed: it is released, and the next one has a new token. Used on the loop's thread.
  */
-final class DatabaseLeadership implements ClusterLeadership.Protocol {
+final class DatabaseLeadership {
 
     private static final Logger LOG = LoggerFactory.getLogger(OmniPaxosNode.class);
 
@@ -29,7 +28,7 @@ final class DatabaseLeadership implements ClusterLeadership.Protocol {
     private final NodeView view;
     private final Admissions admissions;
     private final LoopThread loop;
-    private final Observations observations;
+    private final NodeRuntime runtime;
     private final ClusterLeadership leadership;
     private final BiConsumer<Long, Long> release;
 
@@ -40,14 +39,14 @@ final class DatabaseLeadership implements ClusterLeadership.Protocol {
     private long leaderLostNanos;
 
     /** @param release takes a token and the session of the successor, or 0 */
-    DatabaseLeadership(
-            RunningLog.Node node, LoopThread loop, Observations observations, BiConsumer<Long, Long> release) {
+    DatabaseLeadership(NodeRuntime runtime, LoopThread loop, BiConsumer<Long, Long> release) {
+        NodeContext node = runtime.node();
         this.pid = node.settings().pid();
         this.host = node.host();
         this.view = node.view();
         this.admissions = node.leadership().admissions();
         this.loop = loop;
-        this.observations = observations;
+        this.runtime = runtime;
         this.release = release;
         this.leadership = node.leadership();
     }
@@ -120,10 +119,7 @@ final class DatabaseLeadership implements ClusterLeadership.Protocol {
                 reason += " (" + failover + ")";
             }
             LOG.info("Node {} sees {}: {}", pid, leader == null ? "no leader" : "a new leader", reason);
-            leadership.leaderChanged(leader, reason);
-            if (failover != null) {
-                observations.failedOver(failover.noticed(), failover.elected(), failover.able());
-            }
+            runtime.leaderChanged(leader, reason, failover);
         }
         if (leader != null) {
             // Only a leader that had missed renewals counts as failed.
@@ -145,8 +141,7 @@ final class DatabaseLeadership implements ClusterLeadership.Protocol {
                         older.participant().priority() > newer.participant().priority() ? older : newer);
     }
 
-    @Override
-    public void endLeadership(long wanted, boolean evenIfNobodyFollows) {
+    void endLeadership(long wanted, boolean evenIfNobodyFollows) {
         Ballot current = leading;
         long successor =
                 successor(wanted).map(other -> other.participant().pid()).orElse(0L);
@@ -165,17 +160,12 @@ final class DatabaseLeadership implements ClusterLeadership.Protocol {
         }
     }
 
-    @Override
-    public void release(Ballot ballot, long successor) {
+    /** Thread-safe. */
+    void release(Ballot ballot, long successor) {
         loop.execute(() -> {
             if (ballot.equals(leading)) {
                 end(ballot, successor(successor).map(ClusterView.Other::session).orElse(0L), "it handed over");
             }
         });
-    }
-
-    @Override
-    public boolean isTakingOver() {
-        return false;
     }
 }

@@ -1,6 +1,5 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.apply.AppliedState;
 import io.omnipaxos.apply.ApplyWatch;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.backup.Backup;
@@ -17,55 +16,45 @@ import io.omnipaxos.database.LogTables;
 import io.omnipaxos.database.Participant;
 import io.omnipaxos.database.StoredSnapshot;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.tenure.LeadershipContext;
-import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
-import io.omnipaxos.message.MessageLimits;
-import io.omnipaxos.replica.ReplicaStatus;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node on a log in a database. Statements block only the database thread, and state machines only the applying thread,
+ * The log in a database. Statements block only the database thread, and state machines only the applying thread,
  * so the loop always ends leases and pending calls on time.
  */
-final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
+final class DatabaseLog implements Log, DatabaseReplica.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(OmniPaxosNode.class);
 
     /** In leases: after a state machine has made no progress for this long, the replica lets its session expire. */
     private static final int APPLY_TIMEOUT = 4;
 
-    private final RunningLog.Node node;
+    private final NodeRuntime runtime;
+    private final NodeView view;
     private final NodeSettings settings;
     private final Host host;
+    private final PendingAppends appends;
+    private final PendingReads reads;
     private final LogTables tables;
-    private final Participant self;
-    private final DatabaseSource peers;
-    private final NodeThreads threads;
+    private final DatabaseSource source;
     private final LoopThread loop;
     private final DatabaseThread database;
     private final DatabaseReplica replica;
-    private final PendingAppends appends;
-    private final PendingReads reads;
     private final DatabaseApplier applier;
     private final DatabaseBackups backups;
     private final ApplyWatch applyWatch;
-    private final FeatureLevels features;
     private final DatabaseSessions sessions;
-    private final Observations observations;
     private final DatabaseLeadership leadership;
 
     private volatile ClusterView cluster = ClusterView.NONE;
@@ -88,20 +77,17 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
 
     // the loop's
     private boolean candidate;
-    private ClusterView published = ClusterView.NONE;
-    private ClusterConfiguration members;
 
-    DatabaseLog(RunningLog.Node node, LogTables tables, Participant self, LongSupplier ids, DatabaseSource peers) {
-        this.node = node;
-        this.settings = node.settings();
-        this.host = node.host();
+    DatabaseLog(NodeRuntime runtime, LogTables tables, Participant self, LongSupplier ids, DatabaseSource source) {
+        this.runtime = runtime;
+        this.view = runtime.node().view();
+        this.settings = runtime.node().settings();
+        this.host = runtime.node().host();
+        this.appends = runtime.appends();
+        this.reads = runtime.reads();
         this.tables = tables;
-        this.self = self;
-        this.peers = peers;
-        this.members = peers.update(List.of(), self);
-        AppliedState state = new AppliedState(node.services());
-        this.threads = NodeThreads.start(host, settings.pid());
-        this.loop = new LoopThread(threads.loop(), failure -> node.broken().accept(this, failure));
+        this.source = source;
+        this.loop = new LoopThread(runtime.threads().loop(), runtime::failed);
         this.database =
                 new DatabaseThread(host.thread("omnipaxos-" + settings.pid() + "-database"), this::step, loop::fail);
         this.replica = new DatabaseReplica(
@@ -111,54 +97,32 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
                 self,
                 ids,
                 this);
-        long timeout = settings.appendTimeout().toNanos();
-        this.appends = new PendingAppends(
-                settings.pid(),
-                ids.getAsLong(),
-                RunningNode.MAX_PENDING,
-                MessageLimits.pendingBytes(settings.maxMessageBytes()),
-                timeout,
-                timeout,
-                timeout,
-                timeout,
-                threads.answers());
-        this.reads = new PendingReads(RunningNode.MAX_PENDING, timeout, timeout, timeout, threads.answers());
-        this.applier = new DatabaseApplier(node, state, replica, appends, threads, loop::fail);
-        this.backups = new DatabaseBackups(threads.snapshots(), threads.answers());
+        this.backups = new DatabaseBackups(
+                runtime.threads().snapshots(), runtime.threads().answers());
+        this.applier = new DatabaseApplier(runtime, replica, backups, loop::fail);
         this.applyWatch =
                 new ApplyWatch(settings.pid(), settings.leaseDuration().multipliedBy(APPLY_TIMEOUT));
-        // No release without feature levels has this mode, so the first level protects no rollback.
-        this.features = new FeatureLevels(
-                settings,
-                host,
-                node.view(),
-                state,
-                peers,
-                () -> state.featureLevel() == Services.FIRST_LEVEL,
-                this::append,
-                threads.answers());
-        this.observations = new Observations(node.observers(), threads.answers());
-        this.sessions = new DatabaseSessions(node, state, features, observations, () -> cluster);
-        this.leadership = new DatabaseLeadership(node, loop, observations, (token, successor) -> {
+        this.sessions = new DatabaseSessions(runtime, () -> cluster);
+        this.leadership = new DatabaseLeadership(runtime, loop, (token, successor) -> {
             replica.release(token, successor);
             database.wake();
         });
     }
 
     @Override
-    public void begin() {
+    public LoopThread loop() {
+        return loop;
+    }
+
+    @Override
+    public LogApplier applier() {
+        return applier;
+    }
+
+    @Override
+    public void start() {
         bootstrap();
         polledNanos = host.nanos();
-        node.leadership()
-                .start(
-                        leadership,
-                        new LeadershipContext(
-                                settings,
-                                loop,
-                                threads.callbacks(),
-                                threads.answers(),
-                                observations,
-                                node.view()::happened));
         loop.start();
         host.onFatalError(loop::fail);
         loop.repeat(settings.tickInterval(), this::tick);
@@ -228,7 +192,7 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
             String reason = "A database statement failed and is being retried: " + failure.getMessage();
             if (outage == null) {
                 LOG.warn("{}", reason);
-                node.view().happened(NodeEvent.Kind.ELIGIBILITY, reason);
+                view.happened(NodeEvent.Kind.ELIGIBILITY, reason);
             }
             outage = reason;
             retryAtNanos = now + replica.pollNanos();
@@ -269,7 +233,7 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
     @Override
     public void polled(ClusterView latest) {
         cluster = latest;
-        node.view().publishCluster(ClusterIdentity.of(latest.identity()), null);
+        view.clusterIdentity(ClusterIdentity.of(latest.identity()));
         polledNanos = host.nanos();
         loop.execute(this::update);
         if (latest.complete()) {
@@ -304,15 +268,13 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
         String reason = "The database lost committed entries at or before index " + index
                 + ", as after an asynchronous failover or a restore. This replica reloads the state and continues with higher fencing tokens. Acknowledged writes may be missing";
         LOG.error("{}", reason);
-        node.view().happened(NodeEvent.Kind.DIFFERENCE, reason);
+        view.happened(NodeEvent.Kind.DIFFERENCE, reason);
     }
 
     // the loop
 
     private void tick() {
         long now = host.nanos();
-        appends.expire(now);
-        reads.expire(now);
         boolean unused = applyWatch.tick(applier.appliedIndex(), handedIndex, now);
         // A snapshot that failed to load is retried by the database thread, which must therefore keep running.
         stalled = applyWatch.isStalled() && applier.appliedIndex() > 0;
@@ -320,16 +282,12 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
             backups.failRequestedUntil(now - settings.leaseDuration().toNanos(), whyDisconnected());
         }
         update();
-        features.tick();
+        unused = runtime.tick(now);
     }
 
     private void update() {
         ClusterView latest = cluster;
-        if (!latest.others().equals(published.others())) {
-            members = peers.update(latest.others(), self);
-        }
-        published = latest;
-        publishStatus(latest);
+        source.publish(latest, isInSync(), runtime.snapshots().status().index());
         if (isConnected() && isCaughtUp()) {
             sessions.expire();
         }
@@ -338,27 +296,10 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
         if (candidate != able) {
             candidate = able;
             // First, so that a new cluster has its level before its first leader.
-            features.raiseIfAgreed(candidate);
+            runtime.features().raiseIfAgreed(candidate);
             replica.candidate(candidate);
             database.wake();
         }
-    }
-
-    private void publishStatus(ClusterView latest) {
-        Ballot leader = Objects.requireNonNullElse(latest.leader(), Ballot.NONE);
-        ReplicaStatus.Phase phase = isInSync() ? ReplicaStatus.Phase.FOLLOWING : ReplicaStatus.Phase.RECOVERING;
-        node.view()
-                .publish(new ReplicaStatus(
-                        members,
-                        true,
-                        leader,
-                        phase,
-                        latest.leader(),
-                        leader.n(),
-                        latest.index(),
-                        latest.index(),
-                        applier.snapshotStatus().index(),
-                        Map.of()));
     }
 
     // any thread
@@ -379,46 +320,54 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
                         outage, "The database or its connection pool does not respond, or this process was paused");
     }
 
-    private <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> registration) {
-        try {
-            if (!isConnected()) {
-                throw new AppendException(AppendException.Outcome.NO_LEADER, "Nothing was sent. " + whyDisconnected());
-            }
-            CompletableFuture<T> result = registration.get();
-            database.wake();
-            return result;
-        } catch (AppendException refused) {
-            return CompletableFuture.failedFuture(refused);
+    private void requireConnection() {
+        if (!isConnected()) {
+            throw new AppendException(AppendException.Outcome.NO_LEADER, "Nothing was sent. " + whyDisconnected());
         }
     }
 
     /** Synchronized, so that commands enter the log in the order of their sequence numbers. */
-    private synchronized CompletableFuture<Committed> append(byte[] payload, long token) {
-        return submit(() -> {
-            if (!applier.hasRoom()) {
-                throw new AppendException(
-                        AppendException.Outcome.OVERLOADED, "The state machine is far behind; try again later");
-            }
-            PendingAppends.Registered registered = appends.register(payload, token, host.nanos());
-            replica.append(registered.command());
-            return registered.future();
-        });
+    @Override
+    public synchronized CompletableFuture<Committed> propose(byte[] payload, long token) {
+        requireConnection();
+        if (!applier.hasRoom()) {
+            throw new AppendException(
+                    AppendException.Outcome.OVERLOADED, "The state machine is far behind; try again later");
+        }
+        PendingAppends.Registered registered = appends.register(payload, token, host.nanos());
+        replica.append(registered.command());
+        database.wake();
+        return registered.future();
     }
 
     @Override
-    public CompletableFuture<Long> readBarrier() {
-        return submit(() -> reads.register(host.nanos()).future());
+    public CompletableFuture<Long> requestRead() {
+        requireConnection();
+        CompletableFuture<Long> result = reads.register(host.nanos()).future();
+        database.wake();
+        return result;
     }
 
     @Override
-    public void stand(boolean isCandidate) {
+    public void setCandidate(boolean isCandidate) {
         stands = isCandidate;
         loop.execute(this::update);
     }
 
     @Override
-    public Observations observations() {
-        return observations;
+    public void endLeadership(long successor, boolean evenIfNobodyFollows) {
+        leadership.endLeadership(successor, evenIfNobodyFollows);
+    }
+
+    @Override
+    public void release(Ballot ballot, long successor) {
+        leadership.release(ballot, successor);
+    }
+
+    /** No release without feature levels has this mode, so the first level protects no rollback. */
+    @Override
+    public boolean isFounder() {
+        return runtime.features().level() == Services.FIRST_LEVEL;
     }
 
     @Override
@@ -427,32 +376,9 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
     }
 
     @Override
-    public FeatureLevels features() {
-        return features;
-    }
-
-    @Override
-    public CompletableFuture<Long> snapshot() {
-        return applier.snapshot();
-    }
-
-    @Override
-    public CompletableFuture<Backup> backup() {
-        CompletableFuture<Backup> taken = new Backups(
-                        settings.clusterId(), applier::latestSnapshot, node.view(), host, this::snapshot)
-                .take(readBarrier(), applier::appliedIndex);
-        return backups.watch(taken, host.nanos());
-    }
-
-    @Override
     public CompletableFuture<ClusterConfiguration> reconfigure(ReconfigurationRequest request) {
         return CompletableFuture.failedFuture(new ReconfigurationException(
                 "Database mode has no membership to change: start or stop replicas instead"));
-    }
-
-    @Override
-    public CommitStream commits() {
-        return applier.commits();
     }
 
     @Override
@@ -465,41 +391,28 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
         String advice = outage != null || !isConnected()
                 ? whyDisconnected()
                 : "A replica with omnipaxos.participate=true takes over once the former leader's session has expired";
-        return new ClusterStatus(
-                node.view().clusterIdentity(), null, null, node.view().leader() == null ? advice : null);
+        return new ClusterStatus(view.clusterIdentity(), null, null, view.leader() == null ? advice : null);
     }
 
     @Override
-    public SnapshotStatus snapshotStatus() {
-        return applier.snapshotStatus();
-    }
-
-    @Override
-    public void failed(String reason, Throwable cause) {
+    public void abort(String reason) {
         database.stop();
-        node.leadership().failed(reason);
-        closeCalls(reason);
-        observations.failed(cause);
+        backups.failRequestedUntil(Long.MAX_VALUE, reason);
     }
 
     @Override
-    public void end(boolean leaseNeeded) {
-        String reason = "this node was stopped";
-        loop.stop();
-        threads.stop(threads.loop(), NodeThreads.END_TIMEOUT, false);
-        node.leadership().stop(reason);
+    public void disconnect(boolean leaseNeeded) {
         // Work that was not drained keeps the protection of the lease until the session expires.
         boolean mayLeave = !leadership.isLeading() && !leaseNeeded;
-        closeCalls(reason);
-        threads.stop(database.shutdown(() -> disconnect(mayLeave)), settings.leaseDuration(), true);
-        threads.stop(threads.snapshots(), NodeThreads.END_TIMEOUT, true);
-        threads.stop(threads.apply(), NodeThreads.END_TIMEOUT, true);
-        tables.close();
-        threads.answers().shutdown();
-        threads.stop(threads.callbacks(), settings.revokeTimeout(), true);
+        runtime.threads().stop(database.shutdown(() -> leave(mayLeave)), settings.leaseDuration(), true);
     }
 
-    private void disconnect(boolean mayLeave) {
+    @Override
+    public void close() {
+        tables.close();
+    }
+
+    private void leave(boolean mayLeave) {
         try {
             if (mayLeave && outage == null) {
                 replica.leave();
@@ -507,13 +420,5 @@ final class DatabaseLog implements RunningLog, DatabaseReplica.Listener {
         } catch (DatabaseException failure) {
             LOG.info("The session of node {} will expire by itself: {}", settings.pid(), failure.getMessage());
         }
-    }
-
-    private void closeCalls(String reason) {
-        applier.close(reason);
-        backups.failRequestedUntil(Long.MAX_VALUE, reason);
-        appends.close(reason);
-        reads.close(reason);
-        features.close(reason);
     }
 }

@@ -1,6 +1,5 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.apply.AppliedState;
 import io.omnipaxos.apply.Session;
 import io.omnipaxos.database.ClusterView;
 import io.omnipaxos.effect.Lease;
@@ -21,16 +20,12 @@ final class DatabaseSessions implements SessionLog {
     private final SessionExpiry expiry;
     private final Supplier<ClusterView> cluster;
 
-    DatabaseSessions(
-            RunningLog.Node node,
-            AppliedState state,
-            FeatureLevels features,
-            NodeObserver observer,
-            Supplier<ClusterView> cluster) {
-        this.observer = observer;
-        this.duration = node.settings().leaseDuration();
-        this.features = features;
-        this.expiry = new SessionExpiry(state, features, node.host());
+    DatabaseSessions(NodeRuntime runtime, Supplier<ClusterView> cluster) {
+        this.duration = runtime.node().settings().leaseDuration();
+        this.features = runtime.features();
+        this.observer = runtime.observer();
+        this.expiry =
+                new SessionExpiry(runtime.state(), features, runtime.node().host());
         this.cluster = cluster;
     }
 

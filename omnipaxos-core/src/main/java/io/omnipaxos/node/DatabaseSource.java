@@ -1,17 +1,15 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.database.ClusterView;
 import io.omnipaxos.database.LogTables;
 import io.omnipaxos.database.Participant;
-import io.omnipaxos.message.LearningMessage.Announcement;
-import io.omnipaxos.transport.MessageCounts;
 import io.omnipaxos.transport.PeerConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,99 +17,99 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a log in a database, and presents the sessions of the other replicas as peers. */
-final class DatabaseSource implements RunningLog.Source, FeatureLevels.Members {
+/** Opens a log in a database, and presents the sessions of the other replicas as its members. */
+final class DatabaseSource implements Log.Source, FeatureLevels.Members {
 
     private final LogTables tables;
-    private final String url;
     private final LongSupplier ids;
     private final Host host;
-    private volatile List<ClusterView.Other> others = List.of();
+    private final Participant self;
 
-    DatabaseSource(LogTables tables, @Nullable URI url, Random random, Host host) {
+    private volatile Published published = new Published(ClusterView.NONE, false, 0);
+
+    private record Published(ClusterView cluster, boolean inSync, long snapshotIndex) {}
+
+    /**
+     * @param url where clients reach this node, or null
+     * @param random supplies the ids of sessions
+     */
+    DatabaseSource(NodeContext node, LogTables tables, @Nullable URI url, Random random) {
         this.tables = tables;
-        this.url = url == null ? "" : url.toString();
         this.ids = () -> random.nextLong() >>> 1 | 1;
-        this.host = host;
-    }
-
-    @Override
-    public RunningLog.Opener prepare() {
-        return this::open;
-    }
-
-    private RunningLog open(RunningLog.Node node) {
-        Participant self = new Participant(
+        this.host = node.host();
+        this.self = new Participant(
                 node.settings().pid(),
                 node.settings().priority(),
-                url,
+                url == null ? "" : url.toString(),
                 LibraryVersion.VALUE,
                 node.services().supportedLevel(),
                 node.services().allowedLevel());
-        return new DatabaseLog(node, tables, self, ids, this);
     }
 
-    /** Takes the sessions of a poll, and returns them together with this replica as a configuration. */
-    ClusterConfiguration update(List<ClusterView.Other> sessions, Participant self) {
-        others = sessions;
-        SortedMap<Long, String> urls = new TreeMap<>();
-        sessions.forEach(
-                other -> urls.put(other.participant().pid(), other.participant().url()));
+    @Override
+    public Log.Opener prepare() {
+        return node -> {
+            // The replica repeats its own statements, so a call only waits for its timeout.
+            Duration timeout = node.settings().appendTimeout();
+            return new NodeRuntime(
+                    node,
+                    new Log.Parameters(ids.getAsLong(), this, timeout, timeout, timeout),
+                    runtime -> new DatabaseLog(runtime, tables, self, ids, this));
+        };
+    }
+
+    void publish(ClusterView cluster, boolean inSync, long snapshotIndex) {
+        published = new Published(cluster, inSync, snapshotIndex);
+    }
+
+    @Override
+    public LogStatus status(boolean running) {
+        Published latest = published;
+        ClusterView cluster = latest.cluster();
+        SortedMap<Long, String> urls =
+                byPid(cluster, other -> other.participant().url());
         urls.put(self.pid(), self.url());
-        List<Long> pids = List.copyOf(urls.keySet());
+        List<Long> members = List.copyOf(urls.keySet());
         urls.values().removeIf(String::isEmpty);
-        return new ClusterConfiguration(1, pids, Quorums.majority(pids.size()), urls);
-    }
-
-    @Override
-    public String election() {
-        return "database";
-    }
-
-    @Override
-    public MessageCounts messages() {
-        return MessageCounts.NONE;
-    }
-
-    @Override
-    public Map<Long, PeerConnection> connections() {
         long now = host.nanos();
-        return byPid(other -> new PeerConnection(
-                other.isResponsive(now),
-                Duration.ofNanos(now - other.renewedNanos()),
-                null,
-                other.isResponsive(now) ? null : "no recent renewal of its session was seen"));
+        return new LogStatus(
+                "database",
+                members,
+                urls,
+                Objects.requireNonNullElse(cluster.leader(), Ballot.NONE),
+                latest.inSync(),
+                cluster.index(),
+                latest.snapshotIndex(),
+                byPid(
+                        cluster,
+                        other -> new PeerConnection(
+                                other.isResponsive(now),
+                                Duration.ofNanos(now - other.renewedNanos()),
+                                null,
+                                other.isResponsive(now) ? null : "no recent renewal of its session was seen")),
+                null);
     }
 
     @Override
-    public Map<Long, Announcement> latest() {
-        return byPid(other -> new Announcement(
-                other.participant().version(),
-                other.participant().supportedLevel(),
-                other.participant().allowedLevel(),
-                true,
-                0,
-                0));
+    public List<Long> peers() {
+        return latest().keySet().stream().filter(pid -> pid != self.pid()).toList();
     }
 
-    private <T> Map<Long, T> byPid(Function<ClusterView.Other, T> value) {
-        Map<Long, T> values = new TreeMap<>();
-        others.forEach(other -> values.put(other.participant().pid(), value.apply(other)));
+    /** A session belongs to one process, so what it announces never becomes outdated. */
+    @Override
+    public Map<Long, FeatureLevels.Support> latest() {
+        return byPid(
+                published.cluster(),
+                other -> new FeatureLevels.Support(
+                        other.participant().version(),
+                        other.participant().supportedLevel(),
+                        other.participant().allowedLevel(),
+                        true));
+    }
+
+    private static <T> SortedMap<Long, T> byPid(ClusterView cluster, Function<ClusterView.Other, T> value) {
+        SortedMap<Long, T> values = new TreeMap<>();
+        cluster.others().forEach(other -> values.put(other.participant().pid(), value.apply(other)));
         return values;
-    }
-
-    @Override
-    public void poll(List<Long> pids) {
-        // A session belongs to one process, so its announcement never becomes outdated.
-    }
-
-    @Override
-    public boolean isConfirmed(long pid) {
-        return true;
-    }
-
-    @Override
-    public List<Long> refused() {
-        return List.of();
     }
 }

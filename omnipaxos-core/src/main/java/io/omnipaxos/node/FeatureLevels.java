@@ -4,11 +4,8 @@ import io.omnipaxos.apply.AppliedState;
 import io.omnipaxos.apply.FencedCommand;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
-import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.log.Command;
-import io.omnipaxos.message.LearningMessage.Announcement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,21 +62,35 @@ final class FeatureLevels {
     /** What the other members have announced. */
     interface Members {
 
-        Map<Long, Announcement> latest();
+        /** Returns the pids of the other members. */
+        List<Long> peers();
 
-        /** Asks members to confirm their announcements. */
-        void poll(List<Long> pids);
+        /** Returns the peers that have started, if they form a quorum with this node, and otherwise all peers. */
+        default List<Long> startedPeers() {
+            return peers();
+        }
 
-        boolean isConfirmed(long pid);
+        Map<Long, Support> latest();
 
-        /** Whether the member has sent any message since this node started, as every release does while it runs. */
-        default boolean wasHeard(long pid) {
+        /** Asks members to confirm their announcements. Does nothing where an announcement cannot become outdated. */
+        default void poll(List<Long> pids) {}
+
+        default boolean isConfirmed(long pid) {
             return true;
         }
 
         /** The members that are too old for the committed level. */
-        List<Long> refused();
+        default List<Long> refused() {
+            return List.of();
+        }
     }
+
+    /**
+     * The levels of a member.
+     *
+     * @param founder whether the member takes part in creating the cluster
+     */
+    record Support(String version, int supportedLevel, int allowedLevel, boolean founder) {}
 
     /** Appends to the log without checking the feature level. */
     interface Proposer {
@@ -224,7 +235,7 @@ final class FeatureLevels {
         if (host.nanos() >= pollEndsNanos) {
             pollEndsNanos =
                     host.nanos() + POLL_VALIDITY * settings.electionTimeout().toNanos();
-            announcements.poll(view.configuration(settings).peersOf(settings.pid()));
+            announcements.poll(announcements.peers());
         }
         if (obstacle(wanted, true) == null) {
             proposing = true;
@@ -240,10 +251,10 @@ final class FeatureLevels {
         if (!configured && !founder.getAsBoolean()) {
             return 0;
         }
-        Map<Long, Announcement> latest = announcements.latest();
+        Map<Long, Support> latest = announcements.latest();
         int common = allowedLevel;
         for (long pid : peers()) {
-            Announcement peer = latest.get(pid);
+            Support peer = latest.get(pid);
             common = peer != null && (configured || peer.founder()) ? Math.min(common, peer.allowedLevel()) : 0;
         }
         return common;
@@ -254,9 +265,9 @@ final class FeatureLevels {
         if (allowedLevel < level) {
             return "this node is configured to stay at level " + allowedLevel;
         }
-        Map<Long, Announcement> latest = announcements.latest();
+        Map<Long, Support> latest = announcements.latest();
         for (long pid : peers()) {
-            Announcement peer = latest.get(pid);
+            Support peer = latest.get(pid);
             if (peer == null || (needsConfirmation && !announcements.isConfirmed(pid))) {
                 return "node " + pid + " is unreachable, or runs release 0.2.0 or earlier; start it with release "
                         + LibraryVersion.VALUE + ", or remove it from the cluster";
@@ -273,16 +284,14 @@ final class FeatureLevels {
 
     /** The other members whose support is required. */
     private List<Long> peers() {
-        ClusterConfiguration configuration = view.configuration(settings);
-        List<Long> all = configuration.peersOf(settings.pid());
+        List<Long> all = announcements.peers();
         if (ticksWithLeader.get() < (long) FOUNDING_PATIENCE * settings.electionTicks() || !founder.getAsBoolean()) {
             return all;
         }
-        Map<Long, Announcement> latest = announcements.latest();
-        List<Long> started = all.stream().filter(announcements::wasHeard).toList();
+        Map<Long, Support> latest = announcements.latest();
+        List<Long> started = announcements.startedPeers();
         boolean founders = started.stream().map(latest::get).allMatch(peer -> peer != null && peer.founder());
-        Quorums quorums = configuration.quorums();
-        return founders && started.size() + 1 >= Math.max(quorums.read(), quorums.write()) ? started : all;
+        return founders ? started : all;
     }
 
     FeatureStatus status() {
@@ -292,7 +301,7 @@ final class FeatureLevels {
                 .forEach((pid, peer) ->
                         releases.put(pid, new FeatureStatus.Release(peer.version(), peer.supportedLevel())));
         List<String> messages = new ArrayList<>();
-        announcements.refused().forEach(pid -> messages.add(Announcements.refusal(pid, level())));
+        announcements.refused().forEach(pid -> messages.add(refusal(pid, level())));
         if (level() < supportedLevel) {
             messages.add(disabledFeatures());
         }
@@ -301,6 +310,11 @@ final class FeatureLevels {
                 new FeatureStatus.Release(LibraryVersion.VALUE, supportedLevel),
                 releases,
                 messages.isEmpty() ? null : String.join(". ", messages));
+    }
+
+    static String refusal(long pid, int level) {
+        return "Node " + pid + " is refused: it does not announce support for feature level " + level
+                + ". Start it with release " + LibraryVersion.VALUE + " or later; it can keep its storage";
     }
 
     private String disabledFeatures() {

@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 final class JointShutdown {
 
     private final NodeSettings settings;
-    private final NodeView view;
+    private final ReplicaView view;
     private final Node node;
     private final Executor answers;
     private final long noticeNanos;
@@ -49,7 +49,7 @@ final class JointShutdown {
 
     private record Heard(boolean draining, long atNanos) {}
 
-    JointShutdown(NodeSettings settings, NodeView view, Node node, Executor answers) {
+    JointShutdown(NodeSettings settings, ReplicaView view, Node node, Executor answers) {
         this.settings = settings;
         this.view = view;
         this.node = node;
@@ -84,7 +84,7 @@ final class JointShutdown {
     }
 
     synchronized void received(long from, Stopping message, long nowNanos) {
-        if (view.configuration(settings).contains(from)) {
+        if (view.configuration().contains(from)) {
             stoppingPeers.put(from, new Heard(message.draining(), nowNanos));
         }
     }
@@ -95,7 +95,7 @@ final class JointShutdown {
             return;
         }
         stoppingPeers.values().removeIf(heard -> nowNanos - heard.atNanos() >= noticeNanos);
-        ClusterConfiguration configuration = view.configuration(settings);
+        ClusterConfiguration configuration = view.configuration();
         boolean together = !stoppingPeers.isEmpty();
         boolean othersHaveSessions = node.othersHaveSessions();
         if (draining || together || othersHaveSessions) {

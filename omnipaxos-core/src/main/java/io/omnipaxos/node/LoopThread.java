@@ -81,6 +81,21 @@ class LoopThread implements SerialExecutor {
         running = false;
     }
 
+    /** Waits, within the timeout, for the task that any thread is running. An earlier interrupt does not prevent the wait. */
+    void awaitRunningTask(Duration timeout) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            if (lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                lock.unlock();
+            }
+        } catch (InterruptedException again) {
+            interrupted = true;
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Runs a task on the loop's thread, or nothing if the loop has stopped. */
     void execute(Runnable task) {
         execute(task, () -> {});

@@ -1,6 +1,5 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Effects;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * without the lock, so a command needs no thread switch to reach the disk. The loop thread steps ticks and heartbeats, also
  * during a write, so a slow disk costs no lease. "The loop" is whichever of them holds the lock.
  */
-final class NodeLoop extends LoopThread implements Transport.Receiver, ClusterLeadership.Protocol {
+final class NodeLoop extends LoopThread implements Transport.Receiver {
 
     private final NodeSettings settings;
     private final Host host;
@@ -50,7 +49,6 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, ClusterLe
     private Future<?> nextWake = CompletableFuture.completedFuture(null);
 
     /**
-     * @param storage open; its boot counter is raised here, durably
      * @param writer the storage thread
      * @param failed told once, on the loop's thread, why the loop has stopped itself
      */
@@ -62,7 +60,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, ClusterLe
             BootstrapRules bootstrap,
             ScheduledExecutorService thread,
             ScheduledExecutorService writer,
-            NodeView view,
+            ReplicaView view,
             Consumer<Throwable> failed) {
         super(thread, failed);
         this.loopThread = new Worker(thread, this::stepOnLoopThread);
@@ -96,11 +94,6 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, ClusterLe
     /** The configuration in force when the node was started. */
     ClusterConfiguration configuration() {
         return stepper.replica().status().configuration();
-    }
-
-    /** Names this start. */
-    long boot() {
-        return stepper.boot();
     }
 
     /**
@@ -196,18 +189,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver, ClusterLe
         return waitsToLead;
     }
 
-    @Override
-    public void endLeadership(long successor, boolean evenIfNobodyFollows) {
-        own(at -> new Input.EndLeadership(successor, evenIfNobodyFollows, at));
-    }
-
-    @Override
-    public void release(Ballot ballot, long successor) {
-        own(at -> new Input.Release(ballot, successor, at));
-    }
-
-    @Override
-    public boolean isTakingOver() {
+    boolean isTakingOver() {
         return stepper.replica().isTakingOver();
     }
 

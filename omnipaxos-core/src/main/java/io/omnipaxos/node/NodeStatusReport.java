@@ -1,69 +1,72 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.effect.Notice;
-import io.omnipaxos.election.Election;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.node.NodeStatus.PeerStatus;
 import io.omnipaxos.node.NodeStatus.Phase;
 import io.omnipaxos.node.NodeStatus.Role;
 import io.omnipaxos.node.NodeStatus.State;
-import io.omnipaxos.replica.Clearance;
-import io.omnipaxos.replica.ReplicaStatus;
+import io.omnipaxos.transport.MessageCounts;
 import io.omnipaxos.transport.PeerConnection;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Puts together what is known of a node into one answer. */
+/** Builds the public status of a node, whose released fields are those of OmniPaxos, from the status of any log. */
 final class NodeStatusReport {
 
     private NodeStatusReport() {}
 
     static NodeStatus of(
-            NodeSettings settings,
+            NodeContext node,
             State state,
             @Nullable String failure,
-            Host host,
-            NodeView view,
-            LocalLeadership leadership,
+            LogStatus log,
             SnapshotStatus snapshots,
-            RunningLog.Source source,
             FeatureStatus features,
             ClusterStatus cluster) {
-        ReplicaStatus replica = view.status();
+        NodeSettings settings = node.settings();
+        NodeView view = node.view();
+        LocalLeadership leadership = node.leadership().local();
+        LogStatus.Voting voting = Objects.requireNonNullElseGet(log.voting(), () -> withoutVoting(log));
         Lease lease = leadership.admissions().usableLease();
-        Duration hanging = state == State.RUNNING ? view.storageHang(settings.electionTimeout()) : null;
+        Duration hanging = voting.storageHang();
         Leader leader =
                 hanging != null && lease == null ? null : leadership.leader().orElse(null);
-        ClusterConfiguration configuration = view.configuration(settings);
         return new NodeStatus(
                 settings.pid(),
                 settings.clusterId(),
                 state,
                 failure,
                 lease != null ? Role.LEADER : Role.FOLLOWER,
-                replica == null ? Phase.NONE : phase(replica),
+                phase(log, voting),
                 lease != null,
                 leader,
-                replica == null ? Ballot.NONE : replica.promise(),
+                log.ballot(),
                 lease == null ? null : lease.fencingToken(),
-                lease == null ? null : Duration.ofNanos(lease.remainingNanos(host.now())),
+                lease == null
+                        ? null
+                        : Duration.ofNanos(lease.remainingNanos(node.host().now())),
                 leader == null ? leaderless(view, hanging) : null,
                 view.everLed(),
-                source.election(),
-                configuration,
-                state == State.FAILED ? failure : withoutVote(settings.pid(), configuration, replica, view, hanging),
-                replica == null ? 0 : replica.acceptedIndex(),
-                replica == null ? 0 : replica.decidedIndex(),
-                replica == null ? 0 : replica.compactedIndex(),
+                log.election(),
+                voting.configuration(),
+                state == State.FAILED ? failure : voting.withoutVote(),
+                voting.acceptedIndex(),
+                log.committedIndex(),
+                log.compactedIndex(),
                 snapshots,
-                source.messages(),
-                peers(configuration.peersOf(settings.pid()), replica, source.connections()),
+                voting.messages(),
+                voting.configuration().peersOf(settings.pid()).stream()
+                        .map(pid -> peer(
+                                pid,
+                                log.connections().getOrDefault(pid, PeerConnection.UNTRIED),
+                                voting.peers().get(pid)))
+                        .toList(),
                 view.changeCount(),
                 view.changes(),
                 view.events(),
@@ -71,58 +74,25 @@ final class NodeStatusReport {
                 cluster);
     }
 
-    /** @param hanging for how long the storage has hung, null if it does not */
-    private static @Nullable Duration leaderless(NodeView view, @Nullable Duration hanging) {
-        Duration known = view.leaderless();
-        return known == null || (hanging != null && hanging.compareTo(known) > 0) ? hanging : known;
+    /** Returns the values of the voting fields for a log whose nodes do not vote. */
+    private static LogStatus.Voting withoutVoting(LogStatus log) {
+        ClusterConfiguration members = new ClusterConfiguration(
+                1, log.members(), Quorums.majority(log.members().size()), log.urls());
+        return new LogStatus.Voting(
+                members, false, false, log.committedIndex(), null, null, false, MessageCounts.NONE, Map.of());
     }
 
-    private static @Nullable String withoutVote(
-            long pid,
-            ClusterConfiguration configuration,
-            @Nullable ReplicaStatus replica,
-            NodeView view,
-            @Nullable Duration hanging) {
-        if (hanging != null) {
-            return "this node has waited for its storage for " + hanging.toMillis() + " ms";
+    private static Phase phase(LogStatus log, LogStatus.Voting voting) {
+        if (log.following()) {
+            return Phase.ACCEPT;
         }
-        if (!configuration.contains(pid)) {
-            return "node " + pid + " is not a member of configuration " + configuration.id() + ", whose nodes are "
-                    + configuration.nodes();
+        if (voting.preparing()) {
+            return Phase.PREPARE;
         }
-        if (replica == null || replica.eligible()) {
-            return null;
-        }
-        Clearance clearance = view.clearance();
-        if (clearance != null && !clearance.mayVote()) {
-            return clearance.reason();
-        }
-        Notice.Eligibility found = view.eligibility();
-        return found != null && !found.eligible()
-                ? found.reason()
-                : "this node votes once enough other members have confirmed its new storage; start the members that are down";
+        return voting.learning() || log.ballot().isNone() ? Phase.NONE : Phase.RECOVER;
     }
 
-    private static Phase phase(ReplicaStatus replica) {
-        return switch (replica.phase()) {
-            case LEARNING -> Phase.NONE;
-            case RECOVERING -> replica.promise().isNone() ? Phase.NONE : Phase.RECOVER;
-            case PROMISING, PREPARING -> Phase.PREPARE;
-            case FOLLOWING, LEADING -> Phase.ACCEPT;
-        };
-    }
-
-    private static List<PeerStatus> peers(
-            List<Long> pids, @Nullable ReplicaStatus replica, Map<Long, PeerConnection> connections) {
-        return pids.stream()
-                .map(pid -> peer(
-                        pid,
-                        connections.getOrDefault(pid, PeerConnection.UNTRIED),
-                        replica == null ? null : replica.peers().get(pid)))
-                .toList();
-    }
-
-    private static PeerStatus peer(long pid, PeerConnection connection, Election.@Nullable PeerView heard) {
+    private static PeerStatus peer(long pid, PeerConnection connection, LogStatus.@Nullable Peer heard) {
         return new PeerStatus(
                 pid,
                 connection.reachable(),
@@ -131,5 +101,11 @@ final class NodeStatusReport {
                 heard == null ? null : heard.happy(),
                 heard == null ? null : heard.leader(),
                 connection.error());
+    }
+
+    /** @param hanging for how long the storage has hung, null if it does not */
+    private static @Nullable Duration leaderless(NodeView view, @Nullable Duration hanging) {
+        Duration known = view.leaderless();
+        return known == null || (hanging != null && hanging.compareTo(known) > 0) ? hanging : known;
     }
 }

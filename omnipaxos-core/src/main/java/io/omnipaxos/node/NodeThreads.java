@@ -1,6 +1,7 @@
 package io.omnipaxos.node;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,11 @@ record NodeThreads(
                 host.thread(prefix + "snapshots"),
                 host.thread(prefix + "callbacks"),
                 host.threads(prefix + "answers"));
+    }
+
+    /** Shuts all threads down without waiting for them. */
+    void shutdown() {
+        List.of(loop, apply, snapshots, callbacks, answers).forEach(ExecutorService::shutdown);
     }
 
     /** Shuts a thread down and waits within bounds; a caller that is interrupted waits on for what must not be interrupted. */

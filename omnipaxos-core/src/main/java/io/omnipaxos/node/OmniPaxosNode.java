@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,19 +43,16 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
     private static final long[] NO_TOKENS = {};
 
     private final NodeSettings settings;
-    private final RunningLog.Source source;
     private final Services services;
     private final @Nullable SessionService sessions;
-    private final List<NodeObserver> observers;
-
-    private final Host host;
-    private final NodeView view;
     private final ClusterLeadership leadership;
+    private final NodeContext context;
+    private final Log.Source source;
     private final MemoryRetry failureReport = new MemoryRetry(this::reportFailure);
     private volatile State state = State.NEW;
     private volatile @Nullable Throwable failure;
-    private @Nullable RunningLog failedNode;
-    private volatile @Nullable RunningLog running;
+    private @Nullable NodeRuntime failedNode;
+    private volatile @Nullable NodeRuntime running;
 
     /**
      * Makes a node that does nothing yet.
@@ -118,7 +116,13 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
             Host host,
             Elections elections,
             Services services) {
-        this(settings, new EmbeddedSource(storage, transport, elections), listener, observers, host, services);
+        this(
+                settings,
+                node -> new EmbeddedSource(node, storage, transport, elections),
+                listener,
+                observers,
+                host,
+                services);
     }
 
     /**
@@ -138,24 +142,25 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
             Host host,
             Services services) {
         return new OmniPaxosNode(
-                settings, new DatabaseSource(tables, url, random, host), listener, observers, host, services);
+                settings, node -> new DatabaseSource(node, tables, url, random), listener, observers, host, services);
     }
 
     private OmniPaxosNode(
             NodeSettings settings,
-            RunningLog.Source source,
+            Function<NodeContext, Log.Source> source,
             LeadershipListener listener,
             List<NodeObserver> observers,
             Host host,
             Services services) {
+        NodeView view = new NodeView(host);
         this.settings = settings;
-        this.source = source;
         this.services = services;
         this.sessions = SessionService.of(services);
-        this.observers = List.copyOf(observers);
-        this.host = host;
-        this.view = new NodeView(host);
-        this.leadership = new ClusterLeadership(settings, host, view, listener);
+        this.leadership =
+                new ClusterLeadership(settings, host, view, () -> logStatus().members(), listener);
+        this.context =
+                new NodeContext(settings, host, view, leadership, services, List.copyOf(observers), this::failed);
+        this.source = source.apply(context);
     }
 
     /**
@@ -169,16 +174,12 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         if (state != State.NEW) {
             throw new IllegalStateException("this node was already started; create a new one");
         }
-        RunningLog.Opener opener = source.prepare();
+        Log.Opener opener = source.prepare();
         try {
-            RunningLog started = opener.open(
-                    new RunningLog.Node(settings, host, view, leadership, services, observers, this::failed));
+            NodeRuntime started = opener.open(context);
             running = started;
             state = State.RUNNING;
-            started.begin();
-            if (sessions != null) {
-                sessions.attach(started.sessions(), settings, host);
-            }
+            started.start();
         } catch (Throwable failedToStart) {
             close();
             throw failedToStart;
@@ -187,20 +188,17 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
 
     /** From now on this node stands for election. */
     public void stand() {
-        RunningLog started = running;
+        NodeRuntime started = running;
         if (started != null) {
-            started.stand(true);
-            if (sessions != null) {
-                sessions.stand();
-            }
+            started.stand();
         }
     }
 
     /** Stops being a candidate for the cluster's leadership until the next {@link #stand()}. The node keeps voting. */
     public void withdraw() {
-        RunningLog started = running;
+        NodeRuntime started = running;
         if (started != null) {
-            started.stand(false);
+            started.log().setCandidate(false);
         }
     }
 
@@ -209,8 +207,9 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      * another node is an ordinary candidate.
      */
     public void stepAsideFromNames(boolean aside) {
-        if (sessions != null && running != null) {
-            sessions.stepAside(aside);
+        NodeRuntime started = running;
+        if (started != null) {
+            started.stepAsideFromNames(aside);
         }
     }
 
@@ -222,8 +221,9 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
     /** Admits no more leader-only work: {@code isLeader()} is false from now on, while the lease is kept. */
     public void stopAdmitting() {
         leadership.admissions().close();
-        if (sessions != null && running != null) {
-            sessions.stopAdmitting();
+        NodeRuntime started = running;
+        if (started != null) {
+            started.stopAdmittingUnderNames();
         }
     }
 
@@ -236,17 +236,8 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      */
     public CompletableFuture<Boolean> handOver() {
         stopAdmitting();
-        RunningLog started = running;
-        if (started == null) {
-            return CompletableFuture.completedFuture(false);
-        }
-        started.stand(false);
-        if (sessions == null) {
-            return leadership.local().leave();
-        }
-        CompletableFuture<Void> names = sessions.handOver();
-        leadership.awaitNames(names);
-        return leadership.local().leave().thenCombine(names, (given, released) -> given);
+        NodeRuntime started = running;
+        return started == null ? CompletableFuture.completedFuture(false) : started.handOver();
     }
 
     /**
@@ -257,10 +248,10 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      *     timeout, or for names and locks once their drain has timed out; never fails
      */
     public CompletableFuture<Void> takenOver() {
-        RunningLog started = running;
+        NodeRuntime started = running;
         return started == null
                 ? CompletableFuture.completedFuture(null)
-                : leadership.takenOver().thenCompose(taken -> started.sessionsDrained());
+                : leadership.takenOver().thenCompose(taken -> started.log().sessionsDrained());
     }
 
     /**
@@ -271,8 +262,10 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      *     the latest after the longer of the drain and revoke timeouts; never fails
      */
     public CompletableFuture<Void> leaderDrained() {
-        RunningLog started = running;
-        return started == null ? CompletableFuture.completedFuture(null) : started.leaderDrained();
+        NodeRuntime started = running;
+        return started == null
+                ? CompletableFuture.completedFuture(null)
+                : started.log().leaderDrained();
     }
 
     /**
@@ -282,7 +275,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      */
     @Override
     public void close() {
-        RunningLog started;
+        NodeRuntime started;
         synchronized (this) {
             started = running;
             running = null;
@@ -292,7 +285,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         }
         stopAdmitting();
         if (started != null) {
-            started.end(sessions != null && !sessions.detach(state != State.FAILED));
+            started.close(state != State.FAILED);
         }
     }
 
@@ -323,7 +316,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
                     Outcome.TOO_LARGE,
                     "a command of " + command.length + " bytes does not fit into a message; the limit is " + limit));
         }
-        RunningLog started = running;
+        NodeRuntime started = running;
         if (started == null || state != State.RUNNING) {
             return CompletableFuture.failedFuture(
                     new AppendException(Outcome.NO_LEADER, "this node is not running; the command was not proposed"));
@@ -335,13 +328,13 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
 
     @Override
     public int featureLevel() {
-        RunningLog started = running;
+        NodeRuntime started = running;
         return started == null ? Services.FIRST_LEVEL : started.features().level();
     }
 
     @Override
     public CompletableFuture<Integer> raiseFeatureLevel(int level) {
-        RunningLog started = running;
+        NodeRuntime started = running;
         if (started == null || state != State.RUNNING) {
             return CompletableFuture.failedFuture(new AppendException(Outcome.NO_LEADER, "this node is not running"));
         }
@@ -357,7 +350,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      */
     @Override
     public CompletableFuture<Long> readBarrier() {
-        RunningLog started = running;
+        NodeRuntime started = running;
         if (started == null || state != State.RUNNING) {
             return CompletableFuture.failedFuture(new AppendException(Outcome.NO_LEADER, "this node is not running"));
         }
@@ -373,7 +366,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      */
     @Override
     public CompletableFuture<Long> snapshot() {
-        RunningLog started = running;
+        NodeRuntime started = running;
         if (started == null || state != State.RUNNING) {
             return CompletableFuture.failedFuture(
                     new SnapshotException("this node is not running; there is no snapshot"));
@@ -390,7 +383,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      * @see BootstrapSettings#restoreFrom()
      */
     public CompletableFuture<Backup> backup() {
-        RunningLog started = running;
+        NodeRuntime started = running;
         if (started == null || state != State.RUNNING) {
             return CompletableFuture.failedFuture(
                     new SnapshotException("This node is not running; take the backup from another node"));
@@ -400,14 +393,16 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
 
     /** Returns {@link NodeStatus#cluster()} without collecting the rest of the status. */
     public ClusterStatus clusterStatus() {
-        RunningLog started = running;
-        return started == null || state != State.RUNNING ? ClusterStatus.NONE : started.clusterStatus();
+        NodeRuntime started = running;
+        return started == null || state != State.RUNNING
+                ? ClusterStatus.NONE
+                : started.log().clusterStatus();
     }
 
     /** The snapshots of this node's own state; none before the start and after the end. */
     public SnapshotStatus snapshotStatus() {
-        RunningLog started = running;
-        return started == null ? SnapshotStatus.NONE : started.snapshotStatus();
+        NodeRuntime started = running;
+        return started == null ? SnapshotStatus.NONE : started.snapshots().status();
     }
 
     /**
@@ -427,11 +422,11 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
             throw new IllegalArgumentException("entries are numbered from 1, not " + fromIndex);
         }
         return subscriber -> {
-            RunningLog started = running;
+            NodeRuntime started = running;
             if (started == null || state != State.RUNNING) {
                 CommitStream.refuse(subscriber, "this node is not running; there are no commands");
             } else {
-                started.commits().subscribe(fromIndex, subscriber);
+                started.log().applier().commits().subscribe(fromIndex, subscriber);
             }
         };
     }
@@ -445,17 +440,18 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      *     {@link ReconfigurationException}, then the message says whether anything may have changed
      */
     public CompletableFuture<ClusterConfiguration> reconfigure(ReconfigurationRequest request) {
-        RunningLog started = running;
+        NodeRuntime started = running;
         if (started == null || state != State.RUNNING) {
             return CompletableFuture.failedFuture(
                     new ReconfigurationException("this node is not running; nothing was changed"));
         }
-        return started.reconfigure(request);
+        return started.log().reconfigure(request);
     }
 
     /** Whether a configuration in which this node is a member came into force since its start. Any thread. */
     public boolean becameMember() {
-        return view.becameMember();
+        LogStatus.Voting voting = logStatus().voting();
+        return voting != null && voting.becameMember();
     }
 
     /**
@@ -463,27 +459,22 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      * this after a restart before stopping the next node.
      */
     public boolean isInSync() {
-        RunningLog started = running;
-        return started != null && started.isInSync() && status().withoutVote() == null;
+        NodeRuntime started = running;
+        return started != null && started.log().isInSync() && status().withoutVote() == null;
     }
 
     /** The node as it is now. */
     public NodeStatus status() {
-        RunningLog started = running;
+        NodeRuntime started = running;
         FeatureStatus features = started == null
                 ? FeatureStatus.initial(services.supportedLevel())
                 : started.features().status();
         return NodeStatusReport.of(
-                settings,
-                state,
-                failureReason(),
-                host,
-                view,
-                leadership.local(),
-                snapshotStatus(),
-                source,
-                features,
-                clusterStatus());
+                context, state, failureReason(), logStatus(), snapshotStatus(), features, clusterStatus());
+    }
+
+    private LogStatus logStatus() {
+        return source.status(state == State.RUNNING);
     }
 
     /** The leader-only work that is running here, in words: its threads, fencing tokens and how long it runs. */
@@ -496,7 +487,7 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         return settings;
     }
 
-    private void failed(RunningLog node, Throwable thrown) {
+    private void failed(NodeRuntime node, Throwable thrown) {
         // Nothing is allocated before the state is set: the heap may be full.
         failure = thrown;
         failedNode = node;
@@ -517,19 +508,16 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
     }
 
     private void reportFailure(Throwable thrown) {
-        RunningLog node = Objects.requireNonNull(failedNode);
+        NodeRuntime node = Objects.requireNonNull(failedNode);
         String reason = reasonOf(thrown);
         if (thrown instanceof DivergedException) {
-            node.condemnStorage(reason);
+            node.log().condemnStorage(reason);
         }
-        // Otherwise it is being closed, which ends the rest.
         if (running != null) {
-            node.failed(reason, thrown);
-            if (sessions != null) {
-                boolean unused = sessions.detach(false);
-            }
+            node.abort(reason, thrown);
         } else {
-            node.observations().failed(thrown);
+            // It is being closed, which ends the rest.
+            node.observer().failed(thrown);
         }
         // Last, because the logging system may not have survived a full heap.
         LOG.error("{}", reason, thrown);

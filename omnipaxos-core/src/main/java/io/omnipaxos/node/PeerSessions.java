@@ -4,7 +4,6 @@ import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.apply.AppliedState;
 import io.omnipaxos.apply.Session;
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.leadership.Leader;
@@ -21,9 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -41,7 +38,7 @@ final class PeerSessions implements SessionLog {
 
     private final NodeSettings settings;
     private final Host host;
-    private final NodeView view;
+    private final ReplicaView view;
     private final Admissions admissions;
     private final NodeLoop loop;
     private final Transport transport;
@@ -67,33 +64,28 @@ final class PeerSessions implements SessionLog {
     private record Renewing(Session session, Consumer<Lease> confirmed) {}
 
     PeerSessions(
-            NodeSettings settings,
-            Host host,
-            NodeView view,
-            Admissions admissions,
+            NodeRuntime runtime,
+            ReplicaView view,
             NodeLoop loop,
             Transport transport,
-            FeatureLevels features,
-            AppliedState state,
             LongSupplier appliedIndex,
             BooleanSupplier stalled,
-            NodeObserver observer,
-            UUID storage,
-            Executor answers) {
-        this.settings = settings;
-        this.host = host;
+            long owner) {
+        this.settings = runtime.node().settings();
+        this.host = runtime.node().host();
         this.view = view;
-        this.admissions = admissions;
+        this.admissions = runtime.node().leadership().admissions();
         this.loop = loop;
         this.transport = transport;
-        this.features = features;
-        this.state = state;
+        this.features = runtime.features();
+        this.state = runtime.state();
         this.expiry = new SessionExpiry(state, features, host);
-        this.shutdown = new JointShutdown(settings, view, new StoppingNode(), answers);
+        this.shutdown = new JointShutdown(
+                settings, view, new StoppingNode(), runtime.threads().answers());
         this.appliedIndex = appliedIndex;
         this.stalled = stalled;
-        this.observer = observer;
-        this.owner = ClusterIdentity.deriveId(storage, loop.boot());
+        this.observer = runtime.observer();
+        this.owner = owner;
     }
 
     @Override
@@ -108,12 +100,12 @@ final class PeerSessions implements SessionLog {
 
     @Override
     public boolean isStarting() {
-        return !view.everLed();
+        return !view.node().everLed();
     }
 
     @Override
     public boolean isMember() {
-        return view.configuration(settings).contains(settings.pid());
+        return view.configuration().contains(settings.pid());
     }
 
     @Override
@@ -292,7 +284,7 @@ final class PeerSessions implements SessionLog {
         public void resign() {
             loop.own(at -> new Input.Stand(false, at));
             if (admissions.heldLease() != null) {
-                loop.endLeadership(0, true);
+                loop.own(at -> new Input.EndLeadership(0, true, at));
             }
         }
     }

@@ -18,7 +18,7 @@ final class Reconfigurations {
 
     private final NodeSettings settings;
     private final NodeLoop loop;
-    private final NodeView view;
+    private final ReplicaView view;
     private final Executor answers;
     private @Nullable Open open;
 
@@ -34,7 +34,7 @@ final class Reconfigurations {
         }
     }
 
-    Reconfigurations(NodeSettings settings, NodeLoop loop, NodeView view, Executor answers) {
+    Reconfigurations(NodeSettings settings, NodeLoop loop, ReplicaView view, Executor answers) {
         this.settings = settings;
         this.loop = loop;
         this.view = view;

@@ -1,7 +1,6 @@
 package io.omnipaxos.node;
 
 import io.omnipaxos.effect.ClockReading;
-import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
@@ -30,7 +29,7 @@ final class ReplicaStepper {
     private final Host host;
     private final Storage storage;
     private final Supplier<Replica> replicas;
-    private final NodeView view;
+    private final ReplicaView view;
 
     private final Inbox inbox = new Inbox();
     /** Commands that wait until enough is decided; bounded by what may be pending. */
@@ -46,19 +45,17 @@ final class ReplicaStepper {
     private Predicate<Command> proposing = command -> true;
     private Predicate<Envelope> passes = envelope -> true;
 
-    /** @param storage open; its boot counter is raised here, durably */
     ReplicaStepper(
             NodeSettings settings,
             Host host,
             Storage storage,
             Elections elections,
             BootstrapRules bootstrap,
-            NodeView view) {
+            ReplicaView view) {
         this.settings = settings;
         this.host = host;
         this.storage = storage;
         this.view = view;
-        storage.write(WriteBatch.bootCounter(storage.state().bootCounter() + 1));
         this.replicas = () -> replica(settings, bootstrap, storage, elections, host.now());
         this.replica = replicas.get();
         publishStatus();
@@ -88,12 +85,9 @@ final class ReplicaStepper {
                 now);
     }
 
-    private static long boot(Storage storage) {
+    /** Identifies the start with the stored boot counter. */
+    static long boot(Storage storage) {
         return ProposalId.boot(storage.identity(), storage.state().bootCounter());
-    }
-
-    long boot() {
-        return boot(storage);
     }
 
     Replica replica() {

@@ -4,6 +4,7 @@ import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.omnipaxos.effect.Notice;
+import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.replica.BootstrapRules;
@@ -39,7 +40,8 @@ public final class NodeLoopStress {
         Running(ScheduledExecutorService thread) {
             this.thread = thread;
             Storage storage = new MemoryStorage();
-            NodeView view = new NodeView(host);
+            ReplicaView view = new ReplicaView(StressNodes.SETTINGS, host, new NodeView(host));
+            storage.write(WriteBatch.bootCounter(1));
             loop = new NodeLoop(
                     StressNodes.SETTINGS,
                     host,

@@ -7,7 +7,7 @@ enum Mutation {
     ACCEPTED_SENT_BEFORE_SYNC("effect/EffectsBuilder", "            ReplicationMessage.Accepted.class,\n", ""),
     PENDING_WRITE_COUNTS_AS_DURABLE("node/ReplicaStepper", "new Input.Writing(", "new Input.Persisted("),
     BOOT_COUNTER_NOT_RAISED(
-            "node/ReplicaStepper", "storage.state().bootCounter() + 1", "Math.max(1, storage.state().bootCounter())"),
+            "node/EmbeddedSource", "storage.state().bootCounter() + 1", "Math.max(1, storage.state().bootCounter())"),
 
     // what is decided
     DECIDED_BY_ONE_LESS_THAN_A_QUORUM(

@@ -1,24 +1,15 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.apply.AppliedState;
-import io.omnipaxos.apply.Applier;
-import io.omnipaxos.apply.ApplyWatch;
-import io.omnipaxos.backup.Backup;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.effect.Failover;
+import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.effect.Notice;
-import io.omnipaxos.internal.tenure.LeadershipContext;
-import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Tenure;
-import io.omnipaxos.log.Command;
-import io.omnipaxos.log.Fingerprint;
-import io.omnipaxos.log.ProposalId;
+import io.omnipaxos.log.LogReader;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
-import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.node.NodeEvent.Kind;
 import io.omnipaxos.replica.Clearance;
 import io.omnipaxos.replica.Input;
@@ -31,25 +22,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What exists between start and end of a node: its threads and what they own. */
-final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes {
-
-    /**
-     * In election timeouts: for how long commands and reads wait for a leader. A node whose server takes no more requests,
-     * as it is being ended, hears of the next leader with the answers of its next heartbeat round.
-     */
-    private static final int GRACE = 2;
+/** The log that the nodes replicate with OmniPaxos. It connects the replica to its storage, its peers and the node's runtime. */
+final class EmbeddedLog implements Log, Notice.Visitor {
 
     /** In election timeouts: for how long the state machine may be at one command before the log says so. */
     private static final int APPLY_PATIENCE = 4;
@@ -62,76 +44,62 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
 
     private static final Logger LOG = LoggerFactory.getLogger(OmniPaxosNode.class);
 
-    /** How many appends, and how many reads, of this node may wait at once. */
-    static final int MAX_PENDING = 10_000;
-
+    private final NodeRuntime runtime;
     private final NodeSettings settings;
     private final Host host;
-    private final NodeView view;
+    private final ReplicaView view;
     private final ClusterLeadership leadership;
+    private final PendingAppends appends;
+    private final PendingReads reads;
     private final Transport transport;
     private final Storage storage;
     private final UUID storageId;
-    private final NodeThreads threads;
     private final ScheduledExecutorService storageThread;
     private final boolean startedEmpty;
     private final NodeLoop loop;
     private final Restoration restoration;
-    private final Backups backups;
-    private final SnapshotTaker snapshots;
-    private final Applier applier;
-    private final ApplyWatch applyWatch;
+    private final EmbeddedApplier applier;
     private final LeaderlessWatch leaderlessWatch;
     private final PersistentMessage conflicts;
     private final PersistentMessage advice;
     private final PersistentMessage storageWarning;
     private final SyncWatch syncWatch;
     private final LeaderDrainWait drainWait;
-    private final CommitStream commits;
-    private final PendingAppends appends;
-    private final PendingReads reads;
     private final Announcements announcements;
-    private final FeatureLevels features;
     private final PeerSessions sessions;
     private final Reconfigurations reconfigurations;
-    private final Observations observations;
 
     private volatile LeaderlessWatch.Candidacy candidacy = LeaderlessWatch.Candidacy.NOT_YET;
-
-    /** What was applied when the loop last asked. The loop's. */
-    private long appliedBefore;
 
     /** Why the last leadership of this node ended, until the next change of leader was told. The loop's. */
     private @Nullable String whyRevoked;
 
     /**
-     * @param openStorage open; this closes it
-     * @param broken told once, on the loop's thread, why the loop has stopped itself
+     * @param storage open, with the boot counter of this start; this closes it
+     * @param snapshotReader reads the storage without waiting for its writes
      */
-    RunningNode(
-            NodeSettings settings,
-            Host host,
+    EmbeddedLog(
+            NodeRuntime runtime,
+            ReplicaView view,
             Elections elections,
-            NodeView view,
-            ClusterLeadership leadership,
             Transport transport,
-            Storage openStorage,
-            AppliedState state,
-            List<NodeObserver> observers,
-            BiConsumer<RunningLog, Throwable> broken) {
-        this.settings = settings;
-        this.host = host;
+            Storage storage,
+            LogReader snapshotReader,
+            Restoration restoration,
+            Announcements announcements) {
+        this.runtime = runtime;
+        this.settings = runtime.node().settings();
+        this.host = runtime.node().host();
         this.view = view;
-        this.leadership = leadership;
+        this.leadership = runtime.node().leadership();
+        this.appends = runtime.appends();
+        this.reads = runtime.reads();
         this.transport = transport;
-        this.storage = new SerializedStorage(openStorage);
-        this.storageId = openStorage.identity();
-        this.restoration = new Restoration(settings, storage, host);
-        this.backups = new Backups(settings.clusterId(), () -> openStorage, view, host, this::snapshot);
-        this.threads = NodeThreads.start(host, settings.pid());
+        this.storage = storage;
+        this.storageId = storage.identity();
+        this.restoration = restoration;
+        this.announcements = announcements;
         this.storageThread = host.thread("omnipaxos-" + settings.pid() + "-storage");
-        ExecutorService answerThreads = threads.answers();
-        this.observations = new Observations(observers, answerThreads);
         try {
             this.loop = new NodeLoop(
                     settings,
@@ -139,58 +107,21 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
                     storage,
                     elections,
                     restoration.rules(),
-                    threads.loop(),
+                    runtime.threads().loop(),
                     storageThread,
                     view,
-                    failure -> broken.accept(this, failure));
+                    runtime::failed);
         } catch (RuntimeException | Error failure) {
-            List.of(
-                            threads.loop(),
-                            storageThread,
-                            threads.apply(),
-                            threads.snapshots(),
-                            threads.callbacks(),
-                            answerThreads)
-                    .forEach(ExecutorService::shutdown);
+            storageThread.shutdown();
             throw failure;
         }
-        long timeout = settings.appendTimeout().toNanos();
-        long grace = settings.electionTimeout().multipliedBy(GRACE).toNanos();
-        long resend = settings.tickInterval().toNanos() * settings.resendTicks();
-        long maxPendingBytes = MessageLimits.pendingBytes(settings.maxMessageBytes());
-        this.appends = new PendingAppends(
-                settings.pid(),
-                loop.boot(),
-                MAX_PENDING,
-                maxPendingBytes,
-                timeout,
-                resend,
-                // Where a leader has its lease, a message and what repairs its loss take less.
-                settings.leaseDuration().multipliedBy(2).toNanos(),
-                grace,
-                answerThreads);
-        this.reads = new PendingReads(MAX_PENDING, timeout, resend, grace, answerThreads);
-        this.announcements = new Announcements(settings, state.services(), loop.boot());
+        Executor answers = runtime.threads().answers();
+        Duration applyTimeout = settings.electionTimeout().multipliedBy(APPLY_PATIENCE);
         this.startedEmpty = Objects.requireNonNull(view.status()).acceptedIndex() == 0;
-        this.features = new FeatureLevels(
-                settings, host, view, state, announcements, this::isFounder, this::append, answerThreads);
-        this.reconfigurations = new Reconfigurations(settings, loop, view, answerThreads);
-
-        this.snapshots = new SnapshotTaker(
-                settings,
-                storage,
-                threads.snapshots(),
-                answerThreads,
-                index -> loop.own(at -> new Input.SnapshotTaken(index, at)),
-                reason -> view.happened(Kind.SNAPSHOT_FAILURE, reason));
-        // Only the first configuration of a cluster knows no storages; a later one was not in force at the first entry.
-        ClusterConfiguration known = loop.configuration();
-        ClusterConfiguration first = known.initial() ? known : null;
-        this.applier = new Applier(storage, state, first, snapshots, this, threads.apply());
-        this.applyWatch =
-                new ApplyWatch(settings.pid(), settings.electionTimeout().multipliedBy(APPLY_PATIENCE));
-        this.drainWait = new LeaderDrainWait(settings, answerThreads);
-        this.syncWatch = new SyncWatch(settings.electionTimeout().multipliedBy(APPLY_PATIENCE));
+        this.reconfigurations = new Reconfigurations(settings, loop, view, answers);
+        this.applier = new EmbeddedApplier(runtime, loop, storage, snapshotReader, applyTimeout);
+        this.drainWait = new LeaderDrainWait(settings, answers);
+        this.syncWatch = new SyncWatch(applyTimeout);
         this.conflicts = new PersistentMessage(settings.electionTicks(), this::reportConflict);
         this.advice = new PersistentMessage(
                 (long) LEADERLESS_PATIENCE * settings.electionTicks(),
@@ -198,45 +129,31 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         this.storageWarning = new PersistentMessage(1, warning -> LOG.warn("Node {}: {}", settings.pid(), warning));
         this.leaderlessWatch =
                 new LeaderlessWatch(settings.pid(), settings.electionTimeout().multipliedBy(LEADERLESS_PATIENCE));
-        this.commits = new CommitStream(
-                storage,
-                this::compactedIndex,
-                state::replay,
-                loop::executeBetweenWrites,
-                loop::stepSoon,
-                answerThreads);
-        this.sessions = new PeerSessions(
-                settings,
-                host,
-                view,
-                leadership.admissions(),
-                loop,
-                transport,
-                features,
-                state,
-                applier::appliedIndex,
-                this::isStalled,
-                observations,
-                storageId,
-                answerThreads);
+        long owner = ClusterIdentity.deriveId(storageId, ReplicaStepper.boot(storage));
+        this.sessions = new PeerSessions(runtime, view, loop, transport, applier::appliedIndex, this::isStalled, owner);
     }
 
-    /** Lets everything run. */
     @Override
-    public void begin() {
-        leadership.start(
-                loop,
-                new LeadershipContext(
-                        settings, loop, threads.callbacks(), threads.answers(), observations, view::happened));
+    public LoopThread loop() {
+        return loop;
+    }
+
+    @Override
+    public LogApplier applier() {
+        return applier;
+    }
+
+    @Override
+    public void start() {
         EffectRunner runner = new EffectRunner(
                 leadership.admissions()::publish,
                 transport,
                 storage,
                 write -> appends.logged(write, host.nanos()),
-                this::applyThrough,
+                applier::applyThrough,
                 this,
                 () -> host.nanos(),
-                nanos -> observations.synced(Duration.ofNanos(nanos)));
+                nanos -> runtime.observer().synced(Duration.ofNanos(nanos)));
         loop.filterMessages(this::passes);
         transport.start(new Transport.Receiver() {
             @Override
@@ -260,14 +177,15 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         transport.contact(loop.configuration().outnumberingNodesOf(settings.configuration()));
         loop.start(
                 runner,
-                this::applyOn,
+                applier::progress,
                 this::everyTick,
                 command -> appends.proposed(command, leaderBallot(), host.nanos()));
         if (host.startsCold() && loop.configuration().nodes().size() > 1) {
             long delay = settings.electionTimeout().multipliedBy(REHEARSAL).toNanos();
-            ScheduledFuture<?> unused = threads.snapshots().schedule(new Rehearsal(), delay, TimeUnit.NANOSECONDS);
+            ScheduledFuture<?> unused =
+                    runtime.threads().snapshots().schedule(new Rehearsal(), delay, TimeUnit.NANOSECONDS);
         }
-        ClusterConfiguration configuration = view.configuration(settings);
+        ClusterConfiguration configuration = view.configuration();
         LOG.info(
                 "node {} of cluster {} runs in configuration {} with nodes {}, read quorum {}, write quorum {}",
                 settings.pid(),
@@ -279,42 +197,45 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         ConfigurationChecks.checkQuorums(configuration.quorums());
     }
 
-    /** Ends everything, in order. */
     @Override
-    public void end(boolean leaseNeeded) {
-        loop.stop();
-        leadership.admissions().publish(null);
-        transport.close();
-        String reason = "this node was stopped";
-        applier.stop();
-        snapshots.close(reason);
-        commits.close(reason);
-        threads.stop(threads.snapshots(), NodeThreads.END_TIMEOUT, true);
-        threads.stop(threads.loop(), NodeThreads.END_TIMEOUT, false);
-        // The last task of its thread: a write that is still running must not lose its file.
-        storageThread.execute(storage::close);
-        threads.stop(storageThread, NodeThreads.END_TIMEOUT, false);
-        leadership.stop(reason);
+    public void abort(String reason) {
         drainWait.end();
         sessions.close();
-        threads.stop(threads.apply(), NodeThreads.END_TIMEOUT, true);
-        appends.close(reason);
-        reads.close(reason);
-        features.close(reason);
         reconfigurations.close(reason);
-        threads.answers().shutdown();
-        threads.stop(threads.callbacks(), settings.revokeTimeout(), true);
+    }
+
+    /** A session that is not closed expires by itself. */
+    @Override
+    public void disconnect(boolean leaseNeeded) {
+        transport.close();
     }
 
     @Override
-    public synchronized void stand(boolean stands) {
-        candidacy = stands ? LeaderlessWatch.Candidacy.STANDS : LeaderlessWatch.Candidacy.ENDED;
-        loop.own(at -> new Input.Stand(stands, at));
+    public void close() {
+        // The last task of its thread: a write that is still running must not lose its file.
+        storageThread.execute(storage::close);
+        runtime.threads().stop(storageThread, NodeThreads.END_TIMEOUT, false);
     }
 
     @Override
-    public Observations observations() {
-        return observations;
+    public synchronized void setCandidate(boolean candidate) {
+        candidacy = candidate ? LeaderlessWatch.Candidacy.STANDS : LeaderlessWatch.Candidacy.ENDED;
+        loop.own(at -> new Input.Stand(candidate, at));
+    }
+
+    @Override
+    public void endLeadership(long successor, boolean evenIfNobodyFollows) {
+        loop.own(at -> new Input.EndLeadership(successor, evenIfNobodyFollows, at));
+    }
+
+    @Override
+    public void release(Ballot ballot, long successor) {
+        loop.own(at -> new Input.Release(ballot, successor, at));
+    }
+
+    @Override
+    public boolean isTakingOver() {
+        return loop.isTakingOver();
     }
 
     @Override
@@ -323,17 +244,8 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     }
 
     @Override
-    public FeatureLevels features() {
-        return features;
-    }
-
-    private CompletableFuture<Committed> append(byte[] payload, long token) {
-        PendingAppends.Registered registered;
-        try {
-            registered = appends.register(payload, token, host.nanos());
-        } catch (AppendException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
+    public CompletableFuture<Committed> propose(byte[] payload, long token) {
+        PendingAppends.Registered registered = appends.register(payload, token, host.nanos());
         loop.propose(registered.command());
         return registered.future();
     }
@@ -344,30 +256,14 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     }
 
     @Override
-    public CompletableFuture<Long> readBarrier() {
-        PendingReads.Registered registered;
-        try {
-            registered = reads.register(host.nanos());
-        } catch (AppendException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
+    public CompletableFuture<Long> requestRead() {
+        PendingReads.Registered registered = reads.register(host.nanos());
         if (registered.isFirst()) {
             // Whatever is registered until the loop comes to it needs no question of its own.
             // One that is not running yet asks again later.
             loop.execute(() -> askLeader(reads.ask(host.nanos())), () -> reads.ask(host.nanos()));
         }
         return registered.future();
-    }
-
-    @Override
-    public CompletableFuture<Long> snapshot() {
-        CompletableFuture<Long> covered = snapshots.wanted();
-        try {
-            applier.offerSoon();
-        } catch (RejectedExecutionException stopped) {
-            // The end of the node has ended what is wanted.
-        }
-        return covered;
     }
 
     @Override
@@ -388,23 +284,8 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     }
 
     @Override
-    public CompletableFuture<Backup> backup() {
-        return backups.take(readBarrier(), applier::appliedIndex);
-    }
-
-    @Override
     public ClusterStatus clusterStatus() {
-        return ClusterStatus.of(settings.pid(), storageId, view, storageHangs());
-    }
-
-    @Override
-    public SnapshotStatus snapshotStatus() {
-        return snapshots.status();
-    }
-
-    @Override
-    public CommitStream commits() {
-        return commits;
+        return ClusterAdvice.status(settings.pid(), storageId, view, storageHangs());
     }
 
     private boolean passes(Envelope envelope) {
@@ -423,22 +304,20 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
 
     private void everyTick() {
         long now = host.nanos();
-        if (appends.expire(now)) {
+        if (runtime.tick(now)) {
             loop.retainProposals(appends::isOpen);
         }
-        reads.expire(now);
-        features.tick();
         sessions.tick();
         List<Envelope> announced =
-                announcements.tick(view.configuration(settings), features.level(), isFounder(), loop.origin());
+                announcements.tick(view.configuration(), runtime.features().level(), isFounder(), loop.origin());
         if (!announced.isEmpty()) {
             transport.send(announced);
         }
         reconfigurations.tick(now);
         askAgain(now);
-        watchApplying(now);
+        applier.tick(now);
         boolean hangs = loop.isWriting() && storageHangs();
-        storageWarning.tick(hangs ? ClusterStatus.STORAGE_HANGS : null);
+        storageWarning.tick(hangs ? ClusterAdvice.STORAGE_HANGS : null);
         if (!hangs) {
             watchForLeader();
         }
@@ -446,24 +325,21 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         syncWatch.tick(view.leaderDecidedIndex(), applier.appliedIndex(), now);
         conflicts.tick(loop.clearance().conflict());
         if (!loop.isWriting()) {
-            restoration.tick(loop, applier, backups::snapshotIncluding, this::continueAfter);
+            restoration.tick(loop, applier.applier(), runtime.backups()::snapshotIncluding, this::continueAfter);
         }
     }
 
-    private long compactedIndex() {
-        return storage.state().compactedIndex();
-    }
-
     private boolean isStalled() {
-        return applyWatch.isStalled() || storageHangs();
+        return applier.isStalled() || storageHangs();
     }
 
     private boolean storageHangs() {
-        return view.storageHang(settings.electionTimeout()) != null;
+        return view.storageHang() != null;
     }
 
     /** A replaced disk is empty too, but it votes only after a membership change, which names the storages. */
-    private boolean isFounder() {
+    @Override
+    public boolean isFounder() {
         ReplicaStatus status = view.status();
         return startedEmpty
                 && status != null
@@ -472,7 +348,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     }
 
     private void continueAfter(SnapshotInfo restored) {
-        applier.continueAfter(restored);
+        applier.applier().continueAfter(restored);
         loop.reload();
         transport.members(loop.configuration());
         synchronized (this) {
@@ -482,16 +358,16 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
 
     private void reportConflict(String conflict) {
         LOG.error("{}", conflict);
-        view.happened(Kind.CONFIGURATION, conflict);
+        view.node().happened(Kind.CONFIGURATION, conflict);
     }
 
     private void watchForLeader() {
         Clearance clearance = view.clearance();
         boolean restricted = clearance != null && !clearance.mayVote() && candidacy != LeaderlessWatch.Candidacy.ENDED;
         String news = leaderlessWatch.news(
-                view.leaderless(),
+                view.node().leaderless(),
                 restricted ? LeaderlessWatch.Candidacy.RESTRICTED : candidacy,
-                view.configuration(settings),
+                view.configuration(),
                 transport::connections);
         if (news != null) {
             LOG.warn(news);
@@ -500,14 +376,6 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
                 view.leader() == null && candidacy != LeaderlessWatch.Candidacy.ENDED
                         ? clusterStatus().advice()
                         : null);
-    }
-
-    /** The replica hears of what was applied of a long task as well, so that slow does not look like hanging. */
-    private void watchApplying(long now) {
-        long applied = applier.appliedIndex();
-        if (applyWatch.tick(applied, loop.isWriting() ? applier.handedThrough() : applier.wantedThrough(), now)) {
-            loop.own(at -> new Input.Applied(applied, at));
-        }
     }
 
     private void askAgain(long now) {
@@ -526,69 +394,12 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         return leader == null ? null : leader.ballot();
     }
 
-    private void applyThrough(long index) {
-        applier.applyThrough(index);
-        commits.moreIsReadable(applier.readableThrough());
-    }
-
-    /** Takes note of what was applied since the last time. The loop's, before each step. */
-    private @Nullable Input applyOn() {
-        long applied = applier.appliedIndex();
-        if (!loop.isWriting()) {
-            applier.goOn();
-        }
-        commits.moreIsReadable(applier.readableThrough());
-        if (applied == appliedBefore) {
-            return null;
-        }
-        appliedBefore = applied;
-        return new Input.Applied(applied, host.now());
-    }
-
-    // what the applying thread tells
-
-    @Override
-    public void committed(Command command, long index, byte[] result) {
-        appends.committed(command.id(), new Committed(index, result));
-    }
-
-    @Override
-    public void reached(Fingerprint fingerprint) {
-        loop.own(at -> new Input.Compared(fingerprint, at));
-    }
-
-    @Override
-    public void stale(Command command, long newestToken) {
-        appends.stale(command.id(), newestToken);
-    }
-
-    @Override
-    public void restored(Predicate<ProposalId> covered) {
-        appends.restored(covered, applier.appliedIndex());
-    }
-
-    @Override
-    public void appliedThrough(long index) {
-        reads.appliedThrough(index);
-        // Nobody else needs to know before the next step: each wake of the loop delays what it waits for.
-        if (applier.isFull() || commits.isFollowed() || loop.waitsToLead()) {
-            loop.stepSoon();
-        }
-    }
-
-    @Override
-    public void failed(IllegalStateException failure) {
-        loop.execute(() -> {
-            throw failure;
-        });
-    }
-
     // what the replica tells, on the loop's thread
 
     @Override
     public void granted(Notice.Granted granted) {
         LOG.debug("node {} leads with token {} in ballot {}", settings.pid(), granted.fencingToken(), granted.ballot());
-        features.raiseIfAgreed(true);
+        runtime.features().raiseIfAgreed(true);
         sessions.tick();
         if (!sessions.isStopping()) {
             leadership.local().elected(new Tenure(granted.ballot(), granted.fencingToken()));
@@ -620,11 +431,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         LOG.info(
                 "node {} sees {}: {}", settings.pid(), leader == null ? "no leader" : "leader " + leader.pid(), reason);
         loop.publishStatus();
-        leadership.leaderChanged(leader, reason);
-        Failover failover = changed.failover();
-        if (failover != null) {
-            observations.failedOver(failover.noticed(), failover.elected(), failover.able());
-        }
+        runtime.leaderChanged(leader, reason, changed.failover());
         if (leader != null) {
             sessions.leaderKnown(leader);
             askAgain(host.nanos());
@@ -648,7 +455,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
     @Override
     public void reconfigurationRefused(Notice.ReconfigurationRefused refused) {
         LOG.info("the membership is unchanged: {}", refused.reason());
-        view.happened(Kind.CONFIGURATION, "the membership is unchanged: " + refused.reason());
+        view.node().happened(Kind.CONFIGURATION, "the membership is unchanged: " + refused.reason());
         reconfigurations.refused(refused);
     }
 
@@ -664,8 +471,10 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
                 configuration.quorums().read(),
                 configuration.quorums().write(),
                 configuration.contains(settings.pid()) ? "" : "; this node is not a member of it");
-        view.happened(
-                Kind.CONFIGURATION, "configuration " + configuration.id() + " of the nodes " + configuration.nodes());
+        view.node()
+                .happened(
+                        Kind.CONFIGURATION,
+                        "configuration " + configuration.id() + " of the nodes " + configuration.nodes());
         ConfigurationChecks.checkQuorums(configuration.quorums());
         view.eligibility(null);
         loop.publishStatus();
@@ -683,7 +492,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         } else {
             LOG.warn("{}", eligibility.reason());
         }
-        view.happened(Kind.ELIGIBILITY, eligibility.reason());
+        view.node().happened(Kind.ELIGIBILITY, eligibility.reason());
         view.eligibility(eligibility);
     }
 
@@ -693,7 +502,7 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
                 "Nodes differ, and it is not known which of them is right: {}. Compare their data, then rebuild the"
                         + " wrong one: stop it, move its storage away, and start it again",
                 difference.what());
-        view.happened(Kind.DIFFERENCE, difference.what());
+        view.node().happened(Kind.DIFFERENCE, difference.what());
     }
 
     @Override
@@ -710,21 +519,5 @@ final class RunningNode implements RunningLog, Notice.Visitor, Applier.Outcomes 
         } catch (StorageException failure) {
             LOG.error("the storage of node {} must not be used again, but cannot be marked", settings.pid(), failure);
         }
-    }
-
-    /** On the loop's thread, which will step no more. */
-    @Override
-    public void failed(String reason, Throwable cause) {
-        leadership.failed(reason);
-        drainWait.end();
-        sessions.close();
-        reconfigurations.close(reason);
-        applier.stop();
-        snapshots.close(reason);
-        commits.close(reason);
-        appends.close(reason);
-        reads.close(reason);
-        features.close(reason);
-        observations.failed(cause);
     }
 }
