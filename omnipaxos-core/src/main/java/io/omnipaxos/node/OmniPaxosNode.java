@@ -194,6 +194,17 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         }
     }
 
+    /**
+     * Stands for the cluster's leadership but not for names, until {@link #withdraw()}. After {@link #handOver()}, such a leader
+     * commits writes and renews sessions, but admits no work.
+     */
+    public void standWithoutNames() {
+        NodeRuntime started = running;
+        if (started != null) {
+            started.log().setCandidate(true);
+        }
+    }
+
     /** Stops being a candidate for the cluster's leadership until the next {@link #stand()}. The node keeps voting. */
     public void withdraw() {
         NodeRuntime started = running;

@@ -174,6 +174,9 @@ final class Member {
     }
 
     void stand(boolean standsNow) {
+        if (standsNow && !stands && parts.peers().isEmpty()) {
+            own.endCoolDown();
+        }
         stands = standsNow;
     }
 

@@ -131,6 +131,11 @@ final class OwnLeadership {
         }
     }
 
+    /** Ends the cool-down early, because there is no other node that could use it. */
+    void endCoolDown() {
+        standsAgainAtTick = parts.ticks();
+    }
+
     /** Whether the cool-down after giving leadership up is over, and the disk could store a promise. */
     boolean mayStandAgain() {
         return parts.ticks() >= standsAgainAtTick && !isStalledFor(1);

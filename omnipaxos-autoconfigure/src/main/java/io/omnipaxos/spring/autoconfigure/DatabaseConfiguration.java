@@ -11,6 +11,7 @@ import io.omnipaxos.spring.binding.PropertyBinder;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.database.LogDatabase;
 import io.omnipaxos.spring.node.ContextServices;
+import io.omnipaxos.spring.node.NodeLifespan;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.observation.Activities;
 import io.omnipaxos.spring.validation.IgnoredProperties;
@@ -24,11 +25,13 @@ import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.ImportRuntimeHints;
@@ -73,7 +76,7 @@ class DatabaseConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<DataSource> dataSources,
             @OmniPaxosDataSource ObjectProvider<DataSource> qualified,
-            ApplicationContext context) {
+            ConfigurableApplicationContext context) {
         DataSource primary = dataSources.getIfUnique();
         DataSource selected = qualified.getIfAvailable();
         DataSource dataSource = selected != null ? selected : primary;
@@ -84,6 +87,13 @@ class DatabaseConfiguration {
                             new StartupFault(
                                     "omnipaxos.mode=database needs Spring JDBC and one DataSource",
                                     "Add spring-boot-starter-jdbc and a driver, and set spring.datasource.url. Among several data sources, mark one with @OmniPaxosDataSource.")));
+        }
+        // An ObjectProvider records no dependency, but the data source must outlive the node.
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        for (String name : beans.getBeanNamesForType(DataSource.class, false, false)) {
+            if (beans.containsSingleton(name) && beans.getBean(name) == dataSource) {
+                beans.registerDependentBean(name, "omniPaxosLogDatabase");
+            }
         }
         if (selected == null) {
             LogDatabase.checkSharedPool(dataSource);
@@ -103,6 +113,7 @@ class DatabaseConfiguration {
             ObjectProvider<LogDatabase> omniPaxosLogDatabase,
             ContextServices omniPaxosServices,
             LeadershipCallbacks omniPaxosLeadershipCallbacks,
+            NodeLifespan omniPaxosNodeLifespan,
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities,
             ApplicationContext context) {
@@ -135,7 +146,9 @@ class DatabaseConfiguration {
                 observers.orderedStream().toList(),
                 Host.machine(),
                 omniPaxosServices.forStart());
-        return new RestartableNode(nodes, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED));
+        return omniPaxosNodeLifespan.manage(
+                new RestartableNode(nodes, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED)),
+                new NodeLifespan.Needs(false, false, List.of(LogDatabase.class)));
     }
 
     /** An application without a name is known by its package. */

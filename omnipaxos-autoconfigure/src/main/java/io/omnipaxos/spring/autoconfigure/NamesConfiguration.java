@@ -6,6 +6,7 @@ import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.callback.ContextLeaderships;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.node.NoCoordination;
+import io.omnipaxos.spring.node.NodeLifespan;
 import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -53,7 +54,12 @@ class NamesConfiguration {
     @Bean
     @Lazy
     @ConditionalOnMissingBean
-    FencedLocks omniPaxosFencedLocks(ObjectProvider<Coordinator> omniPaxosCoordinator) {
+    FencedLocks omniPaxosFencedLocks(
+            ObjectProvider<NodeLifespan> omniPaxosNodeLifespan, ObjectProvider<Coordinator> omniPaxosCoordinator) {
+        NodeLifespan lifespan = omniPaxosNodeLifespan.getIfAvailable();
+        if (lifespan != null) {
+            return lifespan.locks();
+        }
         Coordinator coordinator = omniPaxosCoordinator.getIfAvailable();
         return coordinator == null ? new NoCoordination(DisabledConfiguration.REASON).locks() : coordinator.locks();
     }

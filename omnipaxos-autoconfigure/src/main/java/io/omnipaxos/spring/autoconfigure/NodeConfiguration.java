@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.Host;
@@ -15,6 +16,7 @@ import io.omnipaxos.spring.node.BeanLeadership;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.node.ContextServices;
 import io.omnipaxos.spring.node.NodeFactory;
+import io.omnipaxos.spring.node.NodeLifespan;
 import io.omnipaxos.spring.node.PeerUrls;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.node.StorageFactory;
@@ -34,6 +36,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
@@ -77,6 +80,22 @@ class NodeConfiguration {
         return new MapStateMachine();
     }
 
+    @Bean
+    @ConditionalOnMissingBean
+    NodeLifespan omniPaxosNodeLifespan(
+            ConfigurableApplicationContext context,
+            LeadershipCallbacks omniPaxosLeadershipCallbacks,
+            Coordinator omniPaxosCoordinator,
+            DerivedSettings omniPaxosDerivedSettings) {
+        return new NodeLifespan(
+                context,
+                omniPaxosLeadershipCallbacks::setSuspended,
+                omniPaxosCoordinator,
+                new NodeLifespan.Settings(
+                        omniPaxosDerivedSettings.properties().participate(),
+                        ShutdownBudget.phase(context.getEnvironment())));
+    }
+
     /** State machine and observers are asked for when the node starts: they may use what comes from the node. */
     @Bean
     @ConditionalOnMissingBean
@@ -90,6 +109,7 @@ class NodeConfiguration {
             OmniPaxosConnectionDetails omniPaxosConnectionDetails,
             HttpTransportSettings omniPaxosHttpTransportSettings,
             DerivedSettings omniPaxosDerivedSettings,
+            NodeLifespan omniPaxosNodeLifespan,
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities) {
         Supplier<NodeFactory.Maker> makers = () -> {
@@ -112,7 +132,14 @@ class NodeConfiguration {
                 makers,
                 omniPaxosConnectionDetails::join,
                 () -> new MembersClient(omniPaxosHttpTransportSettings));
-        return new RestartableNode(factory, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED));
+        boolean sharesPort = omniPaxosTransportFactory instanceof HttpTransportFactory
+                && omniPaxosDerivedSettings.properties().transport().port() == null;
+        return omniPaxosNodeLifespan.manage(
+                new RestartableNode(factory, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED)),
+                new NodeLifespan.Needs(
+                        true,
+                        sharesPort,
+                        List.of(DeploymentChecks.class, StorageFactory.class, TransportFactory.class)));
     }
 
     @Bean

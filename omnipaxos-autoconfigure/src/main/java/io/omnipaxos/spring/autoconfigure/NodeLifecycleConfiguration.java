@@ -25,7 +25,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.util.StringUtils;
 
 /**
- * When the node starts, stands for election and ends. Never lazy: nobody else asks for these beans. A node of a parent
+ * When the node starts at the latest, and when it stands for election. Never lazy: nobody else asks for these beans. A node of a parent
  * context is the concern of that one.
  */
 @AutoConfiguration

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
@@ -52,6 +53,8 @@ public final class LeadershipCallbacks implements LeadershipListener {
     private final Supplier<Activities> activities;
     private final TenureScope scope;
     private final LongAdder failures;
+    private final AtomicBoolean suspended;
+    private final SuspendableListener dispatcher;
 
     /** Held while callbacks run, by the threads that run them and by no other. */
     private final ReentrantLock turn = new ReentrantLock(true);
@@ -94,6 +97,8 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.scope = scope;
         this.name = "";
         this.failures = new LongAdder();
+        this.suspended = new AtomicBoolean();
+        this.dispatcher = new SuspendableListener(new Dispatcher(), suspended::get);
         this.failureListener = new AtomicReference<>((what, thrown) -> {});
     }
 
@@ -105,6 +110,8 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.activities = unnamed.activities;
         this.name = name;
         this.failures = unnamed.failures;
+        this.suspended = unnamed.suspended;
+        this.dispatcher = new SuspendableListener(new Dispatcher(), suspended::get);
         this.failureListener = unnamed.failureListener;
     }
 
@@ -117,18 +124,12 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     @Override
     public void elected(Tenure tenure) {
-        Object event = name.isEmpty() ? new LeaderElectedEvent(tenure) : new NamedLeaderElectedEvent(name, tenure);
-        scope.begin(tenure);
-        scope.within(tenure, () -> dispatch(CallbackKind.ELECTED, tenure, event, () -> this.tenure = tenure));
+        dispatcher.elected(tenure);
     }
 
     @Override
     public void revoked(Tenure tenure, String reason) {
-        Object event = name.isEmpty()
-                ? new LeaderRevokedEvent(tenure, reason)
-                : new NamedLeaderRevokedEvent(name, tenure, reason);
-        scope.revoke(tenure);
-        scope.within(tenure, () -> dispatch(CallbackKind.REVOKED, tenure, event, () -> this.tenure = null));
+        dispatcher.revoked(tenure, reason);
     }
 
     @Override
@@ -138,8 +139,48 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     @Override
     public void changed(LeaderChange change) {
-        Object event = name.isEmpty() ? new LeaderChangedEvent(change) : new NamedLeaderChangedEvent(name, change);
-        dispatch(CallbackKind.CHANGED, change, event, () -> this.change = change);
+        dispatcher.changed(change);
+    }
+
+    /**
+     * Sets whether the elections and changes of all leaderships are held back, as they are while the node runs in an
+     * application that is starting or stopping. Those that are still current follow when the suspension ends. Not meant for
+     * applications.
+     */
+    public void setSuspended(boolean suspend) {
+        suspended.set(suspend);
+        Stream.concat(Stream.of(this), named.values().stream()).forEach(each -> {
+            if (suspend) {
+                each.dispatcher.discardChange();
+            } else {
+                each.dispatcher.resume(latecomers);
+            }
+        });
+    }
+
+    private final class Dispatcher implements LeadershipListener {
+
+        @Override
+        public void elected(Tenure begun) {
+            Object event = name.isEmpty() ? new LeaderElectedEvent(begun) : new NamedLeaderElectedEvent(name, begun);
+            scope.begin(begun);
+            scope.within(begun, () -> dispatch(CallbackKind.ELECTED, begun, event, () -> tenure = begun));
+        }
+
+        @Override
+        public void revoked(Tenure over, String reason) {
+            Object event = name.isEmpty()
+                    ? new LeaderRevokedEvent(over, reason)
+                    : new NamedLeaderRevokedEvent(name, over, reason);
+            scope.revoke(over);
+            scope.within(over, () -> dispatch(CallbackKind.REVOKED, over, event, () -> tenure = null));
+        }
+
+        @Override
+        public void changed(LeaderChange latest) {
+            Object event = name.isEmpty() ? new LeaderChangedEvent(latest) : new NamedLeaderChangedEvent(name, latest);
+            dispatch(CallbackKind.CHANGED, latest, event, () -> change = latest);
+        }
     }
 
     /** Looks up what callbacks need, so that none does on its thread, where others may be making beans. */
@@ -190,7 +231,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
             callbacks.removeIf(callback -> callback.isOf(bean));
             late.removeIf(ofBean -> ofBean.get(0).isOf(bean));
         }
-        named.values().forEach(dispatcher -> dispatcher.unregister(bean));
+        named.values().forEach(each -> each.unregister(bean));
     }
 
     private void catchUp(List<Callback> ofBean) {

@@ -217,7 +217,7 @@ public final class NodeMeters implements SmartLifecycle, NodeObserver {
         return syncs != null;
     }
 
-    /** Just after the node is started, and just before it is closed. */
+    /** Just after the node has started at the latest. */
     @Override
     public int getPhase() {
         return NodeStart.PHASE + 1;

@@ -30,6 +30,7 @@ public final class NodeCandidacy implements SmartLifecycle {
 
     @Override
     public void start() {
+        node.lifespan().ifPresent(NodeLifespan::candidacyBegins);
         if (participates) {
             node.stand();
         } else {

@@ -2,7 +2,10 @@ package io.omnipaxos.spring.node;
 
 import org.springframework.context.SmartLifecycle;
 
-/** Starts the node before the web server, so that peers can be answered when its port opens, and closes it last. */
+/**
+ * Starts the node before the web server at the latest, so that peers can be answered when its port opens. Its
+ * {@link NodeLifespan} may start it earlier, and ends it later.
+ */
 public final class NodeStart implements SmartLifecycle {
 
     /** Boot starts its web servers in the phase above. */
@@ -17,14 +20,14 @@ public final class NodeStart implements SmartLifecycle {
 
     @Override
     public void start() {
-        node.start();
+        node.lifespan().ifPresentOrElse(NodeLifespan::startNode, node::start);
         running = true;
     }
 
     @Override
     public void stop() {
         running = false;
-        node.close();
+        node.lifespan().ifPresentOrElse(NodeLifespan::suspendCallbacks, node::close);
     }
 
     @Override

@@ -46,6 +46,9 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
             new FirstLeader(() -> leadershipOfPresent().leader().isPresent());
     private volatile @Nullable OmniPaxosNode present;
 
+    /** Null for a node that the application has assembled itself, which runs only between the calls of {@link NodeStart}. */
+    private volatile @Nullable NodeLifespan lifespan;
+
     /** What waits for the answer of a member; and why a node that got it could not be started. */
     private volatile @Nullable Preparation waiting;
 
@@ -105,16 +108,38 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
 
     @Override
     public CompletableFuture<Committed> append(byte[] command) {
-        OmniPaxosNode node = nodeOfCaller();
         return activities.append(
-                command.length, () -> node == null ? logBeforeStart.append(command) : node.append(command));
+                command.length,
+                () -> use(() -> {
+                    OmniPaxosNode node = nodeOfCaller();
+                    return node == null ? logBeforeStart.append(command) : node.append(command);
+                }));
     }
 
     @Override
     public CompletableFuture<Committed> append(int service, byte[] command) {
-        OmniPaxosNode node = nodeOfCaller();
         return activities.append(
-                command.length, () -> node == null ? logBeforeStart.append(command) : node.append(service, command));
+                command.length,
+                () -> use(() -> {
+                    OmniPaxosNode node = nodeOfCaller();
+                    return node == null ? logBeforeStart.append(command) : node.append(service, command);
+                }));
+    }
+
+    /** Makes a call to the log, which may have to start the node first. */
+    private <T> CompletableFuture<T> use(Supplier<CompletableFuture<T>> call) {
+        NodeLifespan managing = lifespan;
+        if (managing == null) {
+            return call.get();
+        }
+        try {
+            managing.use(Services.FIRST_LEVEL);
+        } catch (AppendException unavailable) {
+            return CompletableFuture.failedFuture(unavailable);
+        }
+        CompletableFuture<T> result = call.get();
+        managing.track(result);
+        return result;
     }
 
     @Override
@@ -133,8 +158,10 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
 
     @Override
     public CompletableFuture<Long> readBarrier() {
-        OmniPaxosNode node = present;
-        return node == null ? logBeforeStart.readBarrier() : node.readBarrier();
+        return use(() -> {
+            OmniPaxosNode node = present;
+            return node == null ? logBeforeStart.readBarrier() : node.readBarrier();
+        });
     }
 
     /**
@@ -202,6 +229,29 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
 
     void awaitFirstHolder(Duration patience, String name, Leadership named) {
         firstLeader.await(patience, name, () -> named.leader().isPresent());
+    }
+
+    void setLifespan(NodeLifespan managing) {
+        lifespan = managing;
+    }
+
+    Optional<NodeLifespan> lifespan() {
+        return Optional.ofNullable(lifespan);
+    }
+
+    @Nullable
+    OmniPaxosNode present() {
+        return present;
+    }
+
+    boolean isRunning() {
+        return status().filter(status -> status.state() == NodeStatus.State.RUNNING)
+                .isPresent();
+    }
+
+    boolean isAlone() {
+        return status().filter(status -> status.configuration().nodes().size() == 1)
+                .isPresent();
     }
 
     synchronized void start() {
@@ -294,7 +344,14 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
     }
 
     /** Starts the handover, or returns the one that has already started. */
-    synchronized CompletableFuture<Boolean> handOver() {
+    CompletableFuture<Boolean> handOver() {
+        lifespan().ifPresent(NodeLifespan::handoverBegins);
+        CompletableFuture<Boolean> started = handOverOnce();
+        CompletableFuture<?> unused = started.thenRun(() -> lifespan().ifPresent(NodeLifespan::handoverEnded));
+        return started;
+    }
+
+    private synchronized CompletableFuture<Boolean> handOverOnce() {
         standing = false;
         if (handover == null) {
             OmniPaxosNode node = present;
@@ -326,17 +383,27 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
 
     private Leadership leadershipOfPresent() {
         OmniPaxosNode node = present;
-        return node == null ? leadershipBeforeStart : node.leadership();
+        return node == null || isStarting() ? leadershipBeforeStart : node.leadership();
     }
 
     private Leadership leadershipOfCaller() {
-        OmniPaxosNode node = nodeOfCaller();
+        OmniPaxosNode node = nodeOfLeaderOnlyWork();
         return node == null ? leadershipBeforeStart : node.leadership();
     }
 
     private Admission admit() {
-        OmniPaxosNode node = nodeOfCaller();
+        OmniPaxosNode node = nodeOfLeaderOnlyWork();
         return node == null ? leadershipBeforeStart.admit() : work.admit(node);
+    }
+
+    /** A node may lead the log before its application is ready, but admits no work until then. */
+    private @Nullable OmniPaxosNode nodeOfLeaderOnlyWork() {
+        return isStarting() ? work.node() : nodeOfCaller();
+    }
+
+    private boolean isStarting() {
+        NodeLifespan managing = lifespan;
+        return managing != null && managing.isStarting();
     }
 
     /** Work that outlived its node is refused by that one, whatever was started since. */

@@ -21,7 +21,7 @@ import org.springframework.context.SmartLifecycle;
  * A ShedLock provider that stores its locks in the replicated log, under the key {@code shedlock:<name>}.
  *
  * <p>ShedLock's jobs are not fenced and continue when their node loses its session. So a lock that is not unlocked stays taken
- * for all of {@code lockAtMostFor}, as with other providers. As a bean, the provider delays the node's shutdown until the running
+ * for all of {@code lockAtMostFor}, as with other providers. As a bean, the provider delays the shutdown of the context until the running
  * jobs have unlocked, within the timeout of a shutdown phase.
  */
 public final class OmniPaxosLockProvider implements ExtensibleLockProvider, SmartLifecycle {
@@ -100,7 +100,7 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
         return running;
     }
 
-    /** Stops directly before the node. */
+    /** Stops after the web server, so that running jobs keep the beans of all lower phases. */
     @Override
     public int getPhase() {
         return NodeStart.PHASE + 1;

@@ -108,7 +108,8 @@ public final class ShutdownBudget {
         return node.revokeTimeout().plus(node.drainTimeout()).plus(takeover);
     }
 
-    private static Duration phase(Environment environment) {
+    /** Returns how long Spring waits for one phase of the shutdown. */
+    public static Duration phase(Environment environment) {
         return Binder.get(environment).bind(PHASE_TIMEOUT, Duration.class).orElse(DEFAULT_PHASE_TIMEOUT);
     }
 

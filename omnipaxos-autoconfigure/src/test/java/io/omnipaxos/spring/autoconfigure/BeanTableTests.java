@@ -181,6 +181,7 @@ class BeanTableTests {
                 "NodeConfiguration.omniPaxosNodeSettings",
                 "NodeConfiguration.omniPaxosMapStateMachine",
                 "NodeConfiguration.omniPaxosNode",
+                "NodeConfiguration.omniPaxosNodeLifespan",
                 "NodeConfiguration.omniPaxosClusterReconfiguration",
                 "NodeConfiguration.omniPaxosLeadership",
                 "NodeConfiguration.omniPaxosReplicatedMaps",

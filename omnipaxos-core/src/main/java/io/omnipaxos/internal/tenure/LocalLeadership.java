@@ -304,7 +304,9 @@ public final class LocalLeadership implements Leadership {
 
     private CompletableFuture<Boolean> request(long successor, boolean evenIfNobodyFollows, boolean quiet) {
         Started current = started;
-        return current == null || (!isLeader() && !evenIfNobodyFollows)
+        // A node that leads only for its locks after admission has stopped can still make an offer.
+        boolean leads = quiet ? leaseRemaining().isPresent() : isLeader();
+        return current == null || (!leads && !evenIfNobodyFollows)
                 ? CompletableFuture.completedFuture(false)
                 : current.requests().submit(successor, evenIfNobodyFollows, quiet);
     }

@@ -1,10 +1,14 @@
 package io.omnipaxos.spring.test;
 
+import io.omnipaxos.apply.Service;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.node.NodeParts;
+import io.omnipaxos.internal.node.OnDemandLocks;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.memorylog.MemoryLog;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeObserver;
@@ -24,8 +28,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
@@ -107,21 +113,49 @@ final class TestLeadershipAutoConfiguration {
     @Bean
     @Lazy(false)
     TestSessions testSessions(
-            NodeSettings settings, Coordinator coordinator, MemoryLog log, ObjectProvider<NodeObserver> observers) {
+            NodeSettings settings,
+            Coordinator coordinator,
+            MemoryLog log,
+            ObjectProvider<NodeObserver> observers,
+            ConfigurableListableBeanFactory beans) {
+        NodeParts parts = new NodeParts(beans, List.of(MemoryLog.class, StateMachine.class, Service.class), log::close);
         return new TestSessions(
                 new TestNames(settings, coordinator),
                 settings,
                 log,
-                observers.orderedStream().toList());
+                observers.orderedStream().toList(),
+                parts,
+                new AtomicBoolean());
+    }
+
+    /** As with a node, a lock can be the first use, while beans are still being created. */
+    @Bean
+    @ConditionalOnMissingBean
+    FencedLocks omniPaxosFencedLocks(Coordinator coordinator, TestSessions sessions) {
+        return new OnDemandLocks(coordinator.locks(), sessions::start);
     }
 
     /** Not a {@link Leaderships} itself, so that the application finds only one. */
-    private record TestSessions(TestNames names, NodeSettings settings, MemoryLog log, List<NodeObserver> observers)
+    private record TestSessions(
+            TestNames names,
+            NodeSettings settings,
+            MemoryLog log,
+            List<NodeObserver> observers,
+            NodeParts parts,
+            AtomicBoolean started)
             implements SmartInitializingSingleton {
+
+        void start() {
+            if (!started.get()) {
+                parts.create();
+                log.startSessions(settings, observers).join();
+                started.set(true);
+            }
+        }
 
         @Override
         public void afterSingletonsInstantiated() {
-            log.startSessions(settings, observers).join();
+            start();
         }
     }
 
@@ -142,18 +176,19 @@ final class TestLeadershipAutoConfiguration {
 
     @Bean
     @Lazy(false)
-    TestLeadershipEnd testLeadershipEnd(TestLeadership leadership, ApplicationContext context) {
-        return new TestLeadershipEnd(leadership, context);
+    TestLeadershipEnd testLeadershipEnd(TestLeadership leadership, TestSessions sessions, ApplicationContext context) {
+        return new TestLeadershipEnd(leadership, sessions.parts(), context);
     }
 
     /** Before anything else closes. Events of child contexts arrive here as well. */
     @Order(Ordered.HIGHEST_PRECEDENCE)
-    private record TestLeadershipEnd(TestLeadership leadership, ApplicationContext context)
+    private record TestLeadershipEnd(TestLeadership leadership, NodeParts parts, ApplicationContext context)
             implements ApplicationListener<ContextClosedEvent> {
 
         @Override
         public void onApplicationEvent(ContextClosedEvent event) {
             if (event.getApplicationContext() == context) {
+                parts.orderDestruction();
                 leadership.end("the application is shut down");
             }
         }

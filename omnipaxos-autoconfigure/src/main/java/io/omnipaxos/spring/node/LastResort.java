@@ -1,0 +1,102 @@
+package io.omnipaxos.spring.node;
+
+import io.omnipaxos.node.OmniPaxosNode;
+import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a node that is no candidate lead the log if it needs a leader and nobody else leads, as when all nodes start or stop
+ * together. It offers the leadership to candidates, because it runs no leader-only work itself. Thread-safe.
+ */
+final class LastResort {
+
+    private static final Duration INTERVAL = Duration.ofMillis(20);
+
+    /** In election timeouts: by then the other nodes that stood as a last resort have withdrawn. */
+    private static final int OFFER_AFTER = 2;
+
+    private final Supplier<@Nullable OmniPaxosNode> present;
+    private final Predicate<OmniPaxosNode> needsLeader;
+    private final Runnable beforeStanding;
+
+    private @Nullable ScheduledExecutorService thread;
+    private Leader leader = Leader.NONE;
+    private long sinceNanos;
+    private boolean stands;
+
+    enum Leader {
+        NONE,
+        THIS_NODE,
+        ANOTHER_NODE
+    }
+
+    LastResort(
+            Supplier<@Nullable OmniPaxosNode> present, Predicate<OmniPaxosNode> needsLeader, Runnable beforeStanding) {
+        this.present = present;
+        this.needsLeader = needsLeader;
+        this.beforeStanding = beforeStanding;
+    }
+
+    synchronized void begin() {
+        if (thread == null) {
+            leader = Leader.NONE;
+            sinceNanos = System.nanoTime();
+            stands = false;
+            thread = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("last-resort"));
+            Future<?> unused = thread.scheduleWithFixedDelay(this::check, 0, INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** Leaves the candidacy as it is, and does not change it afterwards. */
+    synchronized void end() {
+        if (thread != null) {
+            thread.shutdownNow();
+            thread = null;
+        }
+    }
+
+    private synchronized void check() {
+        OmniPaxosNode node = present.get();
+        if (thread == null || node == null) {
+            return;
+        }
+        long now = System.nanoTime();
+        Leader current = leaderOf(node);
+        if (current != leader) {
+            leader = current;
+            sinceNanos = now;
+        }
+        long timeouts = (now - sinceNanos) / node.settings().electionTimeout().toNanos();
+        if (current == Leader.ANOTHER_NODE && stands) {
+            stands = false;
+            node.withdraw();
+        } else if (current == Leader.THIS_NODE && stands && timeouts >= OFFER_AFTER) {
+            sinceNanos = now;
+            CompletableFuture<Boolean> unused = node.offerLeadership();
+        } else if (current == Leader.NONE && !stands && needsLeader.test(node) && (timeouts > 0 || isAlone(node))) {
+            // Candidates had one election timeout to go first.
+            stands = true;
+            beforeStanding.run();
+            node.standWithoutNames();
+        }
+    }
+
+    static Leader leaderOf(OmniPaxosNode node) {
+        if (node.leadership().leaseRemaining().isPresent()) {
+            return Leader.THIS_NODE;
+        }
+        return node.leadership().leader().isPresent() ? Leader.ANOTHER_NODE : Leader.NONE;
+    }
+
+    private static boolean isAlone(OmniPaxosNode node) {
+        return node.status().configuration().nodes().size() == 1;
+    }
+}

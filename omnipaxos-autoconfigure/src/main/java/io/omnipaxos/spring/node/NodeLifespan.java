@@ -1,0 +1,440 @@
+package io.omnipaxos.spring.node;
+
+import io.omnipaxos.apply.Service;
+import io.omnipaxos.apply.Services;
+import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.coordination.SessionStatus;
+import io.omnipaxos.internal.node.NodeParts;
+import io.omnipaxos.internal.node.OnDemandLocks;
+import io.omnipaxos.lock.FencedLocks;
+import io.omnipaxos.node.AppendException;
+import io.omnipaxos.node.NodeObserver;
+import io.omnipaxos.node.OmniPaxosNode;
+import io.omnipaxos.statemachine.StateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.Phased;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.core.SpringProperties;
+
+/**
+ * Makes the node available to the beans of its context from their initialization to their destruction, like a
+ * {@code DataSource}. The first use starts the node, or else {@link NodeStart}. It ends after all its users have stopped or
+ * were destroyed, and its locks are released. Leader-only work and callbacks run only during the {@link NodeCandidacy}. Not
+ * meant for applications. Thread-safe.
+ */
+public final class NodeLifespan implements SmartLifecycle, SmartApplicationListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLifespan.class);
+
+    /** For the other nodes to start, where they can reach this one. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
+    private final ConfigurableApplicationContext context;
+    private final ConfigurableListableBeanFactory beans;
+    private final Consumer<Boolean> callbacksSuspended;
+    private final Coordinator coordinator;
+    private final Settings settings;
+    private final LastResort lastResort = new LastResort(this::present, this::needsLeader, this::suspendCallbacks);
+
+    private volatile @Nullable Managed managed;
+    private volatile Stage stage = Stage.IDLE;
+    private volatile NodeDemand demand = new NodeDemand(this::present);
+
+    /** The thread that starts or stops the context. A failed call fails its phase, so it waits longer than others. */
+    private volatile Thread lifecycleThread = Thread.currentThread();
+
+    private volatile boolean running;
+    private volatile boolean refreshed;
+    private volatile boolean closing;
+    private volatile boolean ending;
+
+    private enum Stage {
+        /** No node runs, and a use starts one. */
+        IDLE,
+        STARTING,
+        CANDIDATE,
+        HANDING_OVER,
+        STOPPING,
+        /** No node runs, and uses are refused. */
+        ENDED
+    }
+
+    /**
+     * The configuration of the node, as far as it matters here.
+     *
+     * @param participates whether the node may lead at all
+     * @param shutdownTimeout how long the end of the node waits for locks to be released
+     */
+    public record Settings(boolean participates, Duration shutdownTimeout) {}
+
+    /**
+     * What the node depends on.
+     *
+     * @param logNeedsLeader whether writes and sessions need a leader
+     * @param needsWebServer whether peers reach the node through the application's port
+     * @param beanTypes the beans that the node needs, apart from its services and observers
+     */
+    public record Needs(boolean logNeedsLeader, boolean needsWebServer, List<Class<?>> beanTypes) {}
+
+    private record Managed(RestartableNode node, Needs needs, NodeParts parts) {}
+
+    public NodeLifespan(
+            ConfigurableApplicationContext context,
+            Consumer<Boolean> callbacksSuspended,
+            Coordinator coordinator,
+            Settings settings) {
+        this.context = context;
+        this.beans = context.getBeanFactory();
+        this.callbacksSuspended = callbacksSuspended;
+        this.coordinator = coordinator;
+        this.settings = settings;
+    }
+
+    /** Takes charge of a node that is about to become a bean, and returns it. */
+    public RestartableNode manage(RestartableNode node, Needs needs) {
+        List<Class<?>> types = new ArrayList<>(needs.beanTypes());
+        types.addAll(List.of(RestartableNode.class, StateMachine.class, Service.class, NodeObserver.class));
+        managed = new Managed(node, needs, new NodeParts(beans, types, this::end));
+        node.setLifespan(this);
+        return node;
+    }
+
+    /** Returns the coordinator's locks, whose use starts the node. */
+    public FencedLocks locks() {
+        return new OnDemandLocks(coordinator.locks(), () -> {
+            if (ending) {
+                // Otherwise threads that the context does not manage could keep the node running.
+                throw new AppendException(AppendException.Outcome.NO_LEADER, "this node is stopping");
+            }
+            use(Services.SERVICES_LEVEL);
+        });
+    }
+
+    // uses
+
+    /**
+     * Prepares the log for a call that needs a feature level.
+     *
+     * @throws AppendException if the application is starting and cannot have a log yet
+     */
+    void use(int level) {
+        if (stage == Stage.CANDIDATE || stage == Stage.ENDED) {
+            return;
+        }
+        if (managed == null) {
+            // Creates the node's bean.
+            beans.getBeanProvider(RestartableNode.class).getIfUnique();
+        }
+        Managed own = managed;
+        if (own == null) {
+            return;
+        }
+        if (stage == Stage.IDLE) {
+            startOnDemand(own);
+        }
+        if (stage == Stage.STARTING) {
+            beginLastResort();
+        }
+        if (Thread.currentThread() == lifecycleThread) {
+            awaitLog(own, level);
+        }
+    }
+
+    /** Counts a call that may need this node to lead. */
+    void track(CompletableFuture<?> call) {
+        if (stage != Stage.CANDIDATE) {
+            demand.track(call);
+        }
+    }
+
+    private void startOnDemand(Managed own) {
+        if (!refreshed && isTrainingRun()) {
+            throw new AppendException(
+                    AppendException.Outcome.NO_LEADER,
+                    "the node does not start during AOT processing, or before the context exits or takes a checkpoint on"
+                            + " refresh, because every copy of the result would be the same node. Move this call to a"
+                            + " SmartLifecycle or an ApplicationRunner");
+        }
+        // Not under the monitor: creating a bean may wait for the thread that holds Spring's singleton lock.
+        own.parts().create();
+        synchronized (this) {
+            if (stage == Stage.IDLE) {
+                begin(own);
+            }
+        }
+    }
+
+    /** Also waits for another thread that is starting the node. */
+    private synchronized void beginLastResort() {
+        if (stage == Stage.STARTING) {
+            lastResort.begin();
+        }
+    }
+
+    private boolean isTrainingRun() {
+        return !running
+                && (SpringProperties.getFlag("spring.aot.processing")
+                        || "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.checkpoint"))
+                        || "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit")));
+    }
+
+    private void awaitLog(Managed own, int level) {
+        if (stage == Stage.HANDING_OVER || stage == Stage.STOPPING || closing) {
+            OmniPaxosNode stopping = present();
+            if (stopping != null && own.node().isRunning()) {
+                demand.awaitLeader(stopping, level);
+            }
+            return;
+        }
+        if (stage != Stage.STARTING
+                || !(own.node().isRunning() || own.node().joining().isPresent())) {
+            return;
+        }
+        boolean unreachable = own.needs().needsWebServer() && !own.node().isAlone();
+        OmniPaxosNode node = present();
+        Duration patience = unreachable && node != null ? node.settings().appendTimeout() : START_TIMEOUT;
+        String problem = demand.awaitLog(level, patience);
+        if (problem != null) {
+            throw new AppendException(
+                    AppendException.Outcome.NO_LEADER,
+                    "the application is starting, and its node cannot use the log: " + problem
+                            + (unreachable
+                                    ? ". Peers reach this node through the application's port, which opens only after"
+                                            + " the beans are initialized, so nodes that start together cannot form a"
+                                            + " quorum yet. Set omnipaxos.transport.port to a port for peers, or move this"
+                                            + " call to an ApplicationRunner"
+                                    : ". Start the other nodes at the same time, or move this call to an ApplicationRunner"));
+        }
+    }
+
+    private @Nullable OmniPaxosNode present() {
+        Managed own = managed;
+        return own == null ? null : own.node().present();
+    }
+
+    private boolean needsLeader(OmniPaxosNode node) {
+        SessionStatus session = coordinator.status();
+        boolean inUse = demand.isPending() || session.locksHeld() > 0 || session.locksWaiting() > 0;
+        // Any log needs a leader to raise its feature level.
+        return settings.participates()
+                && inUse
+                && (Objects.requireNonNull(managed).needs().logNeedsLeader()
+                        || node.featureLevel() < Services.SERVICES_LEVEL);
+    }
+
+    // the stages of the node
+
+    /** Starts the node unless a use has done that. */
+    void startNode() {
+        Managed own = Objects.requireNonNull(managed);
+        own.parts().create();
+        synchronized (this) {
+            if (stage != Stage.STARTING && stage != Stage.CANDIDATE) {
+                // A node that has handed over cannot become a candidate again.
+                lastResort.end();
+                own.node().close();
+                begin(own);
+            }
+        }
+    }
+
+    private void begin(Managed own) {
+        callbacksSuspended.accept(true);
+        demand = new NodeDemand(this::present);
+        // First, because the node's parts may use it while it starts.
+        stage = Stage.STARTING;
+        try {
+            own.node().start();
+        } catch (RuntimeException | Error failure) {
+            stage = Stage.IDLE;
+            throw failure;
+        }
+    }
+
+    /** Returns whether a leadership of this node is hidden from the application, which is not ready for it. */
+    boolean isStarting() {
+        return stage == Stage.STARTING || stage == Stage.IDLE;
+    }
+
+    synchronized void candidacyBegins() {
+        lastResort.end();
+        stage = Stage.CANDIDATE;
+        callbacksSuspended.accept(false);
+    }
+
+    synchronized void handoverBegins() {
+        if (stage == Stage.CANDIDATE || stage == Stage.STARTING) {
+            lastResort.end();
+            lifecycleThread = Thread.currentThread();
+            demand = new NodeDemand(this::present);
+            stage = Stage.HANDING_OVER;
+        }
+    }
+
+    synchronized void handoverEnded() {
+        if (stage == Stage.HANDING_OVER) {
+            stage = Stage.STOPPING;
+            lastResort.begin();
+        }
+    }
+
+    void suspendCallbacks() {
+        callbacksSuspended.accept(true);
+    }
+
+    private void end() {
+        Managed own = managed;
+        if (own != null) {
+            ending = true;
+            awaitUnlocked();
+            synchronized (this) {
+                stage = Stage.ENDED;
+                ending = false;
+                lastResort.end();
+            }
+            own.node().close();
+        }
+    }
+
+    private void awaitUnlocked() {
+        int held = coordinator.status().locksHeld();
+        if (held == 0) {
+            return;
+        }
+        LOG.info("Waiting for {} locks to be released before the node stops", held);
+        long deadline = System.nanoTime() + settings.shutdownTimeout().toNanos();
+        try {
+            while (held > 0 && System.nanoTime() - deadline < 0) {
+                Thread.sleep(PAUSE.toMillis());
+                held = coordinator.status().locksHeld();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        if (held > 0) {
+            LOG.warn(
+                    "The node stops although {} locks are still held. They stay taken until its session expires. Release"
+                            + " them, or raise spring.lifecycle.timeout-per-shutdown-phase",
+                    held);
+        }
+    }
+
+    // the context
+
+    @Override
+    public synchronized void start() {
+        running = true;
+        lifecycleThread = Thread.currentThread();
+        if (stage == Stage.ENDED) {
+            stage = Stage.IDLE;
+        }
+    }
+
+    /** A context that closes, or has failed to start, keeps its node until it destroys the beans. */
+    @Override
+    public void stop() {
+        running = false;
+        if ((closing || !refreshed) && getPhase() == Integer.MIN_VALUE) {
+            orderDestruction();
+        } else {
+            end();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    /** The first phase, unless the node needs a bean that starts and stops itself, such as a Redis connection factory. */
+    @Override
+    public int getPhase() {
+        Managed own = managed;
+        int phase = Integer.MIN_VALUE;
+        if (own != null) {
+            for (String name : own.parts().withDependencies(own.needs().beanTypes())) {
+                if (beans.getSingleton(name) instanceof Lifecycle needed && !(needed instanceof TransportFactory)) {
+                    int neededPhase = needed instanceof Phased phased ? phased.getPhase() : 0;
+                    phase = Math.max(phase, Math.min(neededPhase, NodeStart.PHASE - 1) + 1);
+                }
+            }
+        }
+        return phase;
+    }
+
+    @Override
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return ContextRefreshedEvent.class.isAssignableFrom(type) || ContextClosedEvent.class.isAssignableFrom(type);
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        // The events of child contexts arrive here too.
+        if (event.getSource() != context || managed == null) {
+            return;
+        }
+        if (event instanceof ContextRefreshedEvent) {
+            refreshed = true;
+            surroundOwnPhase();
+            return;
+        }
+        closing = true;
+        lifecycleThread = Thread.currentThread();
+        orderDestruction();
+        if (getPhase() == Integer.MIN_VALUE) {
+            synchronized (this) {
+                // A context that was stopped before has no node for the destruction of its beans.
+                stage = stage == Stage.ENDED ? Stage.IDLE : stage;
+            }
+        }
+    }
+
+    /** Within a phase, only dependencies determine the order. */
+    private void surroundOwnPhase() {
+        int phase = getPhase();
+        for (String own : beans.getBeanNamesForType(NodeLifespan.class, false, false)) {
+            for (String name : beans.getBeanNamesForType(SmartLifecycle.class, false, false)) {
+                if (beans.getSingleton(name) instanceof SmartLifecycle other
+                        && other != this
+                        && other.getPhase() == phase) {
+                    beans.registerDependentBean(own, name);
+                }
+            }
+        }
+    }
+
+    private void orderDestruction() {
+        Managed own = managed;
+        if (own != null) {
+            own.parts().orderDestruction();
+        }
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    /** After {@link AdmissionEnd}, which starts the handover. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE + 1;
+    }
+}
