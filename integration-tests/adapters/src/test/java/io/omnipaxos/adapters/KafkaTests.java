@@ -3,9 +3,11 @@ package io.omnipaxos.adapters;
 import static io.omnipaxos.adapters.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.test.TestLeadership;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,6 +111,25 @@ class KafkaTests extends BrokerContract {
         });
     }
 
+    @Test
+    void aContainerIsRestartedAfterAnErrorButNotAfterAStop() {
+        Applications.withTestLeadership(Infrastructure.class, Fragile.class).run(context -> {
+            Inbox.before("fatal", unused -> {
+                throw new StackOverflowError("Once");
+            });
+            send("fragile", List.of("fatal", "next"));
+
+            context.getBean(TestLeadership.class).elect();
+
+            await().untilAsserted(() -> assertThat(Inbox.messages()).containsExactly("fatal", "next"));
+            containers(context).forEach(Lifecycle::stop);
+            await().untilAsserted(() -> assertThat(
+                            context.getBean(LeaderLifecycles.class).problems())
+                    .extracting(ComponentProblem::failures)
+                    .containsExactly(0));
+        });
+    }
+
     private static Map<String, Object> producerProperties() {
         return new HashMap<>(Map.of(
                 "bootstrap.servers",
@@ -154,6 +175,21 @@ class KafkaTests extends BrokerContract {
             var factory = factory(true);
             factory.setCommonErrorHandler(new CommonLoggingErrorHandler());
             return factory;
+        }
+    }
+
+    static class Fragile {
+
+        private final Leadership leadership;
+
+        Fragile(Leadership leadership) {
+            this.leadership = leadership;
+        }
+
+        @LeaderOnly
+        @KafkaListener(id = "fragile", topics = "fragile")
+        void receive(String message) {
+            Inbox.process(message, leadership);
         }
     }
 

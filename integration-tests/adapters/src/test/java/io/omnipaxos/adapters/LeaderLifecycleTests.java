@@ -78,6 +78,23 @@ class LeaderLifecycleTests {
     }
 
     @Test
+    void aBeanThatEndsItselfIsRestartedButOneThatIsStoppedIsNot() {
+        Applications.withTestLeadership(Phases.class).run(context -> {
+            Component early = context.getBean("early", Component.class);
+            Component late = context.getBean("late", Component.class);
+            context.getBean(TestLeadership.class).elect();
+
+            early.stop();
+            late.crash();
+
+            await().until(late::isRunning);
+            assertThat(early.isRunning()).isFalse();
+            early.start();
+            await().until(early::isRunning);
+        });
+    }
+
+    @Test
     void aBeanWithAnAutoStartupPropertyGetsNoProxy() {
         Applications.withTestLeadership(Endpoint.class).run(context -> {
             EventDrivenConsumer endpoint = context.getBean(EventDrivenConsumer.class);
@@ -137,6 +154,10 @@ class LeaderLifecycleTests {
         public void stop() {
             running = false;
             EVENTS.add("stop " + name);
+        }
+
+        void crash() {
+            running = false;
         }
 
         @Override

@@ -1,8 +1,10 @@
 package io.omnipaxos.spring.actuate;
 
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -28,9 +30,20 @@ public abstract class Boot3HealthIndicator implements FactoryBean<Object> {
             Duration leaderlessAfter,
             boolean singleNodeConfirmed,
             @Nullable Coordinator coordinator) {
+        this(node, leaderlessAfter, singleNodeConfirmed, coordinator, null);
+    }
+
+    /** Creates the same indicator with the state of the leader-only components. */
+    protected Boot3HealthIndicator(
+            RestartableNode node,
+            Duration leaderlessAfter,
+            boolean singleNodeConfirmed,
+            @Nullable Coordinator coordinator,
+            @Nullable LeaderLifecycles lifecycles) {
         Consumer<HealthReport> ofLeader = new LeaderHealth(
                 node::status, node::joining, node::failure, leaderlessAfter, singleNodeConfirmed)::check;
-        check = ofLeader.andThen(new CoordinationHealth(coordinator)::check);
+        check = ofLeader.andThen(new CoordinationHealth(coordinator)::check)
+                .andThen(new ComponentHealth(lifecycles == null ? List::of : lifecycles::problems)::check);
     }
 
     /** Creates the counterpart of {@link OmniPaxosSyncHealthIndicator}. */

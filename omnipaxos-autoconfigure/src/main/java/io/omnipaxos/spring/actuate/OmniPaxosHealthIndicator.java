@@ -2,7 +2,9 @@ package io.omnipaxos.spring.actuate;
 
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.node.NodeStatus;
+import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +13,14 @@ import org.springframework.boot.health.contributor.Health;
 
 /**
  * Up while a leader is heard, whether or not it is this node; unknown before the first election and while a leader is
- * missed for a short time, then out of service, as a node is that is no member; down once the node had to stop itself.
+ * missed for a short time, then out of service, as a node is that is no member; down once the node had to stop itself,
+ * and while a leader-only component keeps failing.
  */
 public final class OmniPaxosHealthIndicator extends AbstractHealthIndicator {
 
     private final LeaderHealth health;
     private final CoordinationHealth coordination;
+    private final ComponentHealth components;
 
     /**
      * Makes the indicator.
@@ -56,7 +60,20 @@ public final class OmniPaxosHealthIndicator extends AbstractHealthIndicator {
             Duration leaderlessAfter,
             boolean singleNodeConfirmed,
             @Nullable Coordinator coordinator) {
+        this(status, joining, notStarted, leaderlessAfter, singleNodeConfirmed, coordinator, null);
+    }
+
+    /** Creates an indicator that also reports leader-only components that are not running. */
+    public OmniPaxosHealthIndicator(
+            Supplier<Optional<NodeStatus>> status,
+            Supplier<Optional<String>> joining,
+            Supplier<Optional<String>> notStarted,
+            Duration leaderlessAfter,
+            boolean singleNodeConfirmed,
+            @Nullable Coordinator coordinator,
+            @Nullable LeaderLifecycles lifecycles) {
         super("The health check of the node failed");
+        this.components = new ComponentHealth(lifecycles == null ? List::of : lifecycles::problems);
         this.coordination = new CoordinationHealth(coordinator);
         this.health = new LeaderHealth(status, joining, notStarted, leaderlessAfter, singleNodeConfirmed);
     }
@@ -66,6 +83,7 @@ public final class OmniPaxosHealthIndicator extends AbstractHealthIndicator {
         HealthReport report = new HealthReport();
         health.check(report);
         coordination.check(report);
+        components.check(report);
         builder.status(report.status()).withDetails(report.details());
     }
 }

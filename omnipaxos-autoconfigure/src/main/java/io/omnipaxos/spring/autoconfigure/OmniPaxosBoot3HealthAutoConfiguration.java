@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.spring.actuate.Boot3HealthIndicator;
+import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.ObjectProvider;
@@ -76,12 +77,17 @@ public final class OmniPaxosBoot3HealthAutoConfiguration {
 
     static final class Leader extends Boot3HealthIndicator {
 
-        Leader(RestartableNode node, DerivedSettings settings, ObjectProvider<Coordinator> coordinator) {
+        Leader(
+                RestartableNode node,
+                DerivedSettings settings,
+                ObjectProvider<Coordinator> coordinator,
+                ObjectProvider<LeaderLifecycles> lifecycles) {
             super(
                     node,
                     settings.leaderlessAfter(),
                     settings.mode().expectsSingleMember(),
-                    coordinator.getIfAvailable());
+                    coordinator.getIfAvailable(),
+                    lifecycles.getIfAvailable());
         }
     }
 

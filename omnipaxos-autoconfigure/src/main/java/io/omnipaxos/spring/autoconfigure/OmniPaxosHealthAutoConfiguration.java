@@ -3,6 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.spring.actuate.OmniPaxosSyncHealthIndicator;
+import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -28,14 +29,16 @@ public final class OmniPaxosHealthAutoConfiguration {
     OmniPaxosHealthIndicator omnipaxosHealthIndicator(
             RestartableNode omniPaxosNode,
             DerivedSettings omniPaxosDerivedSettings,
-            ObjectProvider<Coordinator> omniPaxosCoordinator) {
+            ObjectProvider<Coordinator> omniPaxosCoordinator,
+            ObjectProvider<LeaderLifecycles> omniPaxosLeaderLifecycles) {
         return new OmniPaxosHealthIndicator(
                 omniPaxosNode::status,
                 omniPaxosNode::joining,
                 omniPaxosNode::failure,
                 omniPaxosDerivedSettings.leaderlessAfter(),
                 omniPaxosDerivedSettings.mode().expectsSingleMember(),
-                omniPaxosCoordinator.getIfAvailable());
+                omniPaxosCoordinator.getIfAvailable(),
+                omniPaxosLeaderLifecycles.getIfAvailable());
     }
 
     /** Opt-in, because it also makes the overall health fail while the node catches up. */

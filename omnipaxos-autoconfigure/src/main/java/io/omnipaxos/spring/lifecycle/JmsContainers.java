@@ -78,7 +78,13 @@ public final class JmsContainers implements JmsListenerConfigurer {
             container.setMessageListener(new GatedListener(listener, gate, automatic));
         }
         Object lock = new Object();
-        return new Member(description, container.getPhase(), () -> start(container, lock), () -> stop(container, lock));
+        return new Member(
+                description,
+                container.getPhase(),
+                () -> start(container, lock),
+                () -> stop(container, lock),
+                container::isRunning,
+                () -> false);
     }
 
     private static void start(AbstractMessageListenerContainer container, Object lock) {

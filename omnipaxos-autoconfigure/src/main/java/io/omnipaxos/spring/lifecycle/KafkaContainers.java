@@ -15,6 +15,7 @@ import org.springframework.kafka.config.MethodKafkaListenerEndpoint;
 import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.AfterRollbackProcessor;
+import org.springframework.kafka.listener.CommonContainerStoppingErrorHandler;
 import org.springframework.kafka.listener.CommonErrorHandler;
 import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.listener.DefaultErrorHandler;
@@ -54,6 +55,8 @@ public final class KafkaContainers implements KafkaListenerConfigurer {
         var container = (AbstractMessageListenerContainer<Object, Object>) component;
         ContainerProperties properties = container.getContainerProperties();
         Object listener = properties.getMessageListener();
+        // That handler stops the container abnormally, but on behalf of the application.
+        boolean stopsOnPurpose = container.getCommonErrorHandler() instanceof CommonContainerStoppingErrorHandler;
         if (listener != null) {
             KafkaRewind rewind = new KafkaRewind();
             MessageGate gate = new MessageGate(group, container::isRunning, rewind::request);
@@ -73,7 +76,7 @@ public final class KafkaContainers implements KafkaListenerConfigurer {
             container.setAfterRollbackProcessor((AfterRollbackProcessor<Object, Object>)
                     proxy(container.getAfterRollbackProcessor(), false, rewind));
         }
-        return Member.of(description, container);
+        return Member.of(description, container).failedIf(() -> !stopsOnPurpose && !container.isInExpectedState());
     }
 
     /** The second property is deprecated, and may be missing. */

@@ -7,7 +7,9 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -77,10 +79,18 @@ public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, Be
         if (group == null || !(bean instanceof SmartLifecycle component)) {
             return bean;
         }
-        Object exposed = AutoStartup.disable(component) ? component : withoutStart(component, beanName);
-        Member container = containers.remove(beanName);
-        group.add(container != null ? container : Member.of(describe(beanName), component));
-        return exposed;
+        Member member = Objects.requireNonNullElseGet(
+                containers.remove(beanName), () -> Member.of(describe(beanName), component));
+        if (AutoStartup.disable(component)) {
+            group.add(member);
+            return component;
+        }
+        // The proxy sees the application's calls, so any other end of the bean is a failure.
+        AtomicBoolean stopped = new AtomicBoolean();
+        Object proxy = withoutStart(component, beanName, stopped);
+        group.add(
+                member.beforeStart(() -> stopped.set(false)).failedIf(() -> !component.isRunning() && !stopped.get()));
+        return proxy;
     }
 
     private static @Nullable LeaderLifecycle findAnnotation(BeanDefinition definition, Object bean) {
@@ -92,8 +102,8 @@ public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, Be
                 : AnnotatedElementUtils.findMergedAnnotation(bean.getClass(), LeaderLifecycle.class);
     }
 
-    /** Returns a proxy that the context does not start. */
-    private Object withoutStart(SmartLifecycle component, String beanName) {
+    /** Returns a proxy that leaves starting to the leadership, and records whether the bean was told to stop. */
+    private Object withoutStart(SmartLifecycle component, String beanName, AtomicBoolean stopped) {
         Class<?> type = AopUtils.getTargetClass(component);
         boolean hasFinalMethod = Stream.of(type.getMethods())
                 .filter(method ->
@@ -107,12 +117,15 @@ public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, Be
         }
         ProxyFactory proxy = new ProxyFactory(component);
         proxy.setProxyTargetClass(!AopUtils.isJdkDynamicProxy(component));
-        proxy.addAdvice((MethodInterceptor) call -> switch (call.getArguments().length == 0
-                ? call.getMethod().getName()
-                : "") {
-            case "isAutoStartup" -> false;
-            case "start" -> null;
-            default -> call.proceed();
+        proxy.addAdvice((MethodInterceptor) call -> {
+            String name = call.getMethod().getName();
+            if (name.equals("stop")) {
+                stopped.set(true);
+            } else if (name.equals("start") && call.getArguments().length == 0) {
+                stopped.set(false);
+                return null;
+            }
+            return name.equals("isAutoStartup") && call.getArguments().length == 0 ? Boolean.FALSE : call.proceed();
         });
         return proxy.getProxy(beanFactory == null ? null : beanFactory.getBeanClassLoader());
     }

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.names.LeadershipNames;
@@ -18,7 +19,7 @@ import org.springframework.context.event.ContextStartedEvent;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Starts and stops the leader-only components of one application context. Uses no leadership while there are none. */
+/** Starts, supervises and stops the leader-only components of one application context. Uses no leadership while there are none. */
 public final class LeaderLifecycles
         implements SmartLifecycle, ApplicationListener<ContextStartedEvent>, DisposableBean {
 
@@ -50,6 +51,11 @@ public final class LeaderLifecycles
             subscribe(resolved, group);
         }
         return group;
+    }
+
+    /** Returns the components that are not running although this node holds their leadership. Not meant for applications. */
+    public List<ComponentProblem> problems() {
+        return groups.values().stream().flatMap(LifecycleGroup::problems).toList();
     }
 
     private LifecycleGroup createGroup(String name) {

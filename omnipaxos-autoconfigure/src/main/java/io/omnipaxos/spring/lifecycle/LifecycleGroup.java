@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
@@ -9,16 +10,18 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
@@ -26,7 +29,7 @@ import org.springframework.core.annotation.Order;
 
 /**
  * The components of one leadership. They start in ascending order of their phases and stop in descending order; those of one
- * phase stop concurrently. The unnamed leadership calls the annotated methods, a named one the listener methods.
+ * phase stop concurrently. In between they are supervised. The unnamed leadership calls the annotated methods, a named one the listener methods.
  */
 final class LifecycleGroup implements LeadershipListener {
 
@@ -35,16 +38,18 @@ final class LifecycleGroup implements LeadershipListener {
     /** Spring's default for a shutdown phase. The node limits the successor's wait separately. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final Supplier<Leadership> leadership;
     private final BooleanSupplier contextRunning;
     private final Executor executor;
-    private final List<Member> members = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean retryScheduled = new AtomicBoolean();
+    private final List<Supervision> members = new CopyOnWriteArrayList<>();
 
     /** Held while members start or stop. */
     private final ReentrantLock changing = new ReentrantLock();
+
+    /** Guarded by {@link #changing}. */
+    private boolean supervising;
 
     private volatile boolean elected;
     private volatile CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
@@ -60,7 +65,7 @@ final class LifecycleGroup implements LeadershipListener {
     }
 
     void add(Member member) {
-        members.add(member);
+        members.add(new Supervision(member, () -> stop(member).join()));
         if (shouldRun()) {
             // The caller may hold a lock of the bean factory, which a starting component could need.
             executor.execute(this::reconcile);
@@ -118,39 +123,56 @@ final class LifecycleGroup implements LeadershipListener {
         return elected && contextRunning.getAsBoolean();
     }
 
-    private void startAll() {
-        members.stream().sorted(Comparator.comparingInt(Member::phase)).forEach(member -> {
-            if (shouldRun()) {
-                start(member);
-            }
-        });
+    /** Returns the members that should be running but are not. */
+    Stream<ComponentProblem> problems() {
+        return members.stream().map(Supervision::problem).filter(Objects::nonNull);
     }
 
-    private void start(Member member) {
-        try {
-            member.start().run();
-        } catch (RuntimeException failure) {
-            LOGGER.error(
-                    "Failed to start {}; retrying in {} s", member.description(), RETRY_DELAY.toSeconds(), failure);
-            scheduleRetry();
+    private void startAll() {
+        members.stream()
+                .sorted(Comparator.comparingInt(each -> each.member().phase()))
+                .forEach(each -> {
+                    if (shouldRun()) {
+                        check(each);
+                    }
+                });
+        if (!supervising) {
+            supervising = true;
+            executor.execute(this::supervise);
         }
     }
 
-    private void scheduleRetry() {
-        if (retryScheduled.compareAndSet(false, true)) {
-            CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, executor)
-                    .execute(() -> {
-                        retryScheduled.set(false);
-                        if (shouldRun()) {
-                            reconcile();
-                        }
-                    });
+    private static void check(Supervision supervision) {
+        try {
+            supervision.check(System.nanoTime());
+        } catch (RuntimeException failure) {
+            LOGGER.debug("Failed to check {}", supervision.member().description(), failure);
+        }
+    }
+
+    /** Runs for as long as the members should. */
+    private void supervise() {
+        boolean continues = true;
+        while (continues) {
+            LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
+            changing.lock();
+            try {
+                continues = shouldRun();
+                supervising = continues;
+                if (continues) {
+                    startAll();
+                }
+            } finally {
+                changing.unlock();
+            }
         }
     }
 
     private void stopAll() {
-        NavigableMap<Integer, List<Member>> phases =
-                members.stream().collect(Collectors.groupingBy(Member::phase, TreeMap::new, Collectors.toList()));
+        members.forEach(Supervision::reset);
+        NavigableMap<Integer, List<Member>> phases = members.stream()
+                .map(Supervision::member)
+                .collect(Collectors.groupingBy(Member::phase, TreeMap::new, Collectors.toList()));
         for (List<Member> phase : phases.descendingMap().values()) {
             CompletableFuture.allOf(phase.stream().map(this::stop).toArray(CompletableFuture<?>[]::new))
                     .join();

@@ -1,17 +1,38 @@
 package io.omnipaxos.spring.lifecycle;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * A component that follows a leadership. Both operations block and are idempotent.
  *
  * @param description names the component in log messages
+ * @param failed whether the started component has ended without being told to; false if that cannot be known
  */
-record Member(String description, int phase, Runnable start, Runnable stop) {
+record Member(
+        String description, int phase, Runnable start, Runnable stop, BooleanSupplier running, BooleanSupplier failed) {
 
     static Member of(String description, SmartLifecycle component) {
-        return new Member(description, component.getPhase(), () -> start(component), () -> stop(component));
+        return new Member(
+                description,
+                component.getPhase(),
+                () -> start(component),
+                () -> stop(component),
+                component::isRunning,
+                () -> false);
+    }
+
+    Member failedIf(BooleanSupplier condition) {
+        return new Member(description, phase, start, stop, running, condition);
+    }
+
+    Member beforeStart(Runnable action) {
+        Runnable both = () -> {
+            action.run();
+            start.run();
+        };
+        return new Member(description, phase, both, stop, running, failed);
     }
 
     private static void start(SmartLifecycle component) {

@@ -4,9 +4,11 @@ import io.omnipaxos.spring.lifecycle.LeaderOnlyEndpoints.Handlers;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.amqp.ImmediateRequeueAmqpException;
@@ -14,10 +16,12 @@ import org.springframework.amqp.rabbit.annotation.RabbitHandler;
 import org.springframework.amqp.rabbit.annotation.RabbitListenerConfigurer;
 import org.springframework.amqp.rabbit.config.RabbitListenerConfigUtils;
 import org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer;
+import org.springframework.amqp.rabbit.listener.ListenerContainerConsumerFailedEvent;
 import org.springframework.amqp.rabbit.listener.MethodRabbitListenerEndpoint;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistrar;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
@@ -73,16 +77,30 @@ public final class RabbitContainers implements RabbitListenerConfigurer {
                 group, container::isActive, () -> new ImmediateRequeueAmqpException(MessageGate.RETURNED));
         // Outermost, because a retry interceptor would discard the message after its last attempt.
         MethodInterceptor outermost = call -> gate.deliver(call::proceed);
-        container.setAdviceChain(Stream.concat(Stream.of(outermost), Stream.of(adviceChain(container)))
+        container.setAdviceChain(Stream.concat(Stream.of(outermost), Stream.of((Advice[])
+                        Objects.requireNonNull(read(container, "getAdviceChain"))))
                 .toArray(Advice[]::new));
-        return Member.of(description, container);
+        // Only this event tells a container that has given up from one that was stopped.
+        AtomicBoolean aborted = new AtomicBoolean();
+        var publisher = (ApplicationEventPublisher) read(container, "getApplicationEventPublisher");
+        container.setApplicationEventPublisher(event -> {
+            if (event instanceof ListenerContainerConsumerFailedEvent failure && failure.isFatal()) {
+                aborted.set(true);
+            }
+            if (publisher != null) {
+                publisher.publishEvent(event);
+            }
+        });
+        return Member.of(description, container)
+                .beforeStart(() -> aborted.set(false))
+                .failedIf(() -> aborted.get() && !container.isRunning());
     }
 
-    /** The getter is protected. */
-    private static Advice[] adviceChain(AbstractMessageListenerContainer container) {
-        Method getter = Objects.requireNonNull(
-                ReflectionUtils.findMethod(AbstractMessageListenerContainer.class, "getAdviceChain"));
+    /** Calls a protected getter. */
+    private static @Nullable Object read(AbstractMessageListenerContainer container, String name) {
+        Method getter =
+                Objects.requireNonNull(ReflectionUtils.findMethod(AbstractMessageListenerContainer.class, name));
         ReflectionUtils.makeAccessible(getter);
-        return (Advice[]) Objects.requireNonNull(ReflectionUtils.invokeMethod(getter, container));
+        return ReflectionUtils.invokeMethod(getter, container);
     }
 }

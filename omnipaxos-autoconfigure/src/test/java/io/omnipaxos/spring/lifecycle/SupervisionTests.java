@@ -1,0 +1,76 @@
+package io.omnipaxos.spring.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.internal.node.ComponentProblem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class SupervisionTests {
+
+    private final List<Integer> starts = new ArrayList<>();
+    private int second;
+    private boolean running;
+    private boolean failed;
+    private boolean startFails;
+
+    private final Supervision supervision = new Supervision(
+            new Member("bean", 0, this::start, () -> {}, () -> running, () -> failed), () -> running = false);
+
+    @Test
+    void retriesWithAGrowingDelayUpToALimit() {
+        startFails = true;
+
+        runUntil(100);
+
+        assertThat(starts).containsExactly(0, 2, 6, 14, 30, 60, 90);
+        assertThat(supervision.problem()).isEqualTo(new ComponentProblem("bean", 7));
+    }
+
+    @Test
+    void forgetsFailuresOnlyAfterAStableRun() {
+        crashAt(10);
+        crashAt(20);
+        crashAt(100);
+        runUntil(110);
+
+        assertThat(starts).containsExactly(0, 12, 24, 102);
+        assertThat(supervision.problem()).isNull();
+    }
+
+    @Test
+    void leavesADeliberateStopUntilTheNextLeadership() {
+        runUntil(1);
+        running = false;
+        runUntil(100);
+        assertThat(supervision.problem()).isEqualTo(new ComponentProblem("bean", 0));
+
+        supervision.reset();
+        runUntil(101);
+
+        assertThat(starts).containsExactly(0, 100);
+    }
+
+    private void crashAt(int time) {
+        runUntil(time);
+        running = false;
+        failed = true;
+    }
+
+    private void runUntil(int end) {
+        for (; second < end; second++) {
+            supervision.check(TimeUnit.SECONDS.toNanos(second));
+        }
+    }
+
+    private void start() {
+        starts.add(second);
+        if (startFails) {
+            throw new IllegalStateException("The broker is down");
+        }
+        running = true;
+        failed = false;
+    }
+}
