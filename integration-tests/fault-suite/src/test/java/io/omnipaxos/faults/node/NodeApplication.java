@@ -5,9 +5,12 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.workload.ShutdownLockHolder;
 import io.omnipaxos.faults.workload.Workload;
+import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.node.RestartableNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,6 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -37,6 +41,9 @@ public class NodeApplication {
 
     private static final Path DIRECTORY = Path.of("");
     private static final long STEP_MILLIS = 150;
+
+    /** Long enough for a session to expire, and for another node to enter the lock. */
+    private static final Duration SHUTDOWN_STAY = Duration.ofMillis(6_500);
 
     public static void main(String[] arguments) {
         SpringApplication application = new SpringApplication(NodeApplication.class);
@@ -72,6 +79,13 @@ public class NodeApplication {
     @Bean
     Recorder recorder(@Value("${node.history}") String directory, @Value("${node.source}") String source) {
         return new Recorder(Path.of(directory), source);
+    }
+
+    /** Earlier releases stop the node before the holder leaves. */
+    @Bean
+    @ConditionalOnClass(name = "io.omnipaxos.spring.node.NodeLifespan")
+    ShutdownLockHolder shutdownLockHolder(FencedLocks locks, Recorder recorder) {
+        return new ShutdownLockHolder(locks, recorder, SHUTDOWN_STAY);
     }
 
     @Bean
