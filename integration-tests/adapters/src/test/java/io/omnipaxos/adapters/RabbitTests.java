@@ -1,9 +1,15 @@
 package io.omnipaxos.adapters;
 
+import static io.omnipaxos.adapters.Applications.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.rabbitmq.client.Channel;
+import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
+import io.omnipaxos.spring.test.TestLeadership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +19,7 @@ import java.util.Map;
 import org.apache.qpid.server.SystemLauncher;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.amqp.core.AcknowledgeMode;
 import org.springframework.amqp.core.Queue;
@@ -102,6 +109,39 @@ class RabbitTests extends BrokerContract {
     void send(String queue, List<String> messages) {
         RabbitTemplate template = new RabbitTemplate(connections);
         messages.forEach(message -> template.convertAndSend(queue, message));
+    }
+
+    @Test
+    void aContainerIsRestartedAfterAnErrorButNotAfterAStop() {
+        new RabbitAdmin(connections).declareQueue(new Queue("fragile"));
+        Applications.withTestLeadership(Fragile.class).run(context -> {
+            Inbox.before("fatal", unused -> {
+                throw new StackOverflowError("Once");
+            });
+            send("fragile", List.of("fatal", "next"));
+
+            context.getBean(TestLeadership.class).elect();
+
+            await().untilAsserted(() -> assertThat(Inbox.messages()).contains("next"));
+            context.getBean(SimpleMessageListenerContainer.class).stop();
+            await().untilAsserted(() -> assertThat(
+                            context.getBean(LeaderLifecycles.class).problems())
+                    .extracting(ComponentProblem::failures)
+                    .containsExactly(0));
+        });
+    }
+
+    static class Fragile {
+
+        @Bean
+        @LeaderLifecycle
+        SimpleMessageListenerContainer container(Leadership leadership) {
+            SimpleMessageListenerContainer container = new SimpleMessageListenerContainer(connections);
+            container.setQueueNames("fragile");
+            container.setJavaLangErrorHandler(error -> {});
+            container.setMessageListener(message -> Inbox.process(new String(message.getBody()), leadership));
+            return container;
+        }
     }
 
     private static <F extends AbstractRabbitListenerContainerFactory<?>> F configured(F factory) {

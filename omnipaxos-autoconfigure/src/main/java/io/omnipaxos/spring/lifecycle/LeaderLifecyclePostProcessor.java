@@ -125,7 +125,7 @@ public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, Be
                 stopped.set(false);
                 return null;
             }
-            return name.equals("isAutoStartup") && call.getArguments().length == 0 ? Boolean.FALSE : call.proceed();
+            return name.equals("isAutoStartup") && call.getArguments().length == 0 ? false : call.proceed();
         });
         return proxy.getProxy(beanFactory == null ? null : beanFactory.getBeanClassLoader());
     }
