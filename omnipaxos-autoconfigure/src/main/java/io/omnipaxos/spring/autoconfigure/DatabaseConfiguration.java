@@ -148,7 +148,15 @@ class DatabaseConfiguration {
                 omniPaxosServices.forStart());
         return omniPaxosNodeLifespan.manage(
                 new RestartableNode(nodes, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED)),
-                new NodeLifespan.Needs(false, false, List.of(LogDatabase.class)));
+                new NodeLifespan.Needs(false, false, parts(context.getClassLoader())));
+    }
+
+    /** With CRaC, Spring Boot empties the pool in a lifecycle bean, which would wait for the node's connection. */
+    private static List<Class<?>> parts(@Nullable ClassLoader loader) {
+        String poolLifecycle = "org.springframework.boot.jdbc.HikariCheckpointRestoreLifecycle";
+        return ClassUtils.isPresent(poolLifecycle, loader)
+                ? List.of(LogDatabase.class, ClassUtils.resolveClassName(poolLifecycle, loader))
+                : List.of(LogDatabase.class);
     }
 
     /** An application without a name is known by its package. */
