@@ -1,6 +1,8 @@
 package io.omnipaxos;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -20,6 +22,9 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.omnipaxos.admission.Admissions;
+import io.omnipaxos.leadership.LeadershipListener;
+import io.omnipaxos.node.OmniPaxosNode;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -40,7 +45,7 @@ class ArchitectureTest {
 
     /** From left to right. A package may use those of the sets before its own, and its own subpackages. */
     private static final List<Set<String>> ORDER = List.of(
-            Set.of("backup", "cbor", "cluster", "internal.concurrent"),
+            Set.of("backup", "cbor", "cluster", "internal.concurrent", "internal.version"),
             Set.of("log"),
             Set.of("message"),
             Set.of("wire"),
@@ -51,6 +56,9 @@ class ArchitectureTest {
             Set.of("apply", "admission", "lock"),
             Set.of("database"),
             Set.of("node"),
+            Set.of("internal.tenure"),
+            Set.of("internal.runtime"),
+            Set.of("internal.embedded", "internal.database"),
             Set.of("service", "memorylog"),
             Set.of("coordination"),
             Set.of("simulation"),
@@ -61,13 +69,14 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule packages_use_only_what_is_left_of_them =
-            classes().should(useOnlyWhatIsLeft()).allowEmptyShould(true);
+            classes().that(not(isTheFacade())).should(useOnlyWhatIsLeft()).allowEmptyShould(true);
 
     @ArchTest
     static final ArchRule packages_have_no_cycles = slices().assignedFrom(eachPackage())
             .namingSlices("package $1")
             .should()
             .beFreeOfCycles()
+            .ignoreDependency(isTheFacade(), alwaysTrue())
             .allowEmptyShould(true);
 
     @ArchTest
@@ -124,7 +133,12 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule applying_and_admission_do_not_know_the_protocol = noClasses()
             .that()
-            .resideInAnyPackage(ROOT + ".apply", ROOT + ".admission", ROOT + ".memorylog", ROOT + ".database")
+            .resideInAnyPackage(
+                    ROOT + ".apply",
+                    ROOT + ".admission",
+                    ROOT + ".memorylog",
+                    ROOT + ".database",
+                    ROOT + ".internal.tenure")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -133,6 +147,43 @@ class ArchitectureTest {
                     ROOT + ".election..",
                     ROOT + ".message",
                     ROOT + ".transport");
+
+    @ArchTest
+    static final ArchRule the_runtime_and_the_database_log_do_not_know_the_replica = noClasses()
+            .that()
+            .resideInAnyPackage(ROOT + ".internal.runtime", ROOT + ".internal.database")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(ROOT + ".replica", ROOT + ".replication", ROOT + ".election..");
+
+    /** So no caller, from an annotation down to the runtime, can depend on the mode. */
+    @ArchTest
+    static final ArchRule only_the_facade_chooses_a_log = noClasses()
+            .that(not(isTheFacade()))
+            .and()
+            .resideOutsideOfPackages(ROOT + ".internal.embedded", ROOT + ".internal.database", ROOT + ".database")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(ROOT + ".internal.embedded", ROOT + ".internal.database", ROOT + ".database");
+
+    /** Whatever ends work, waits for it or calls a listener would be another copy of the life cycle. */
+    @ArchTest
+    static final ArchRule leaderships_share_one_life_cycle = noClasses()
+            .that()
+            .resideOutsideOfPackages(ROOT + ".internal.tenure", ROOT + ".admission", ROOT + ".simulation")
+            .should()
+            .accessTargetWhere(describe(
+                    "drains, interrupts or notifies",
+                    access -> access.getTargetOwner().isEquivalentTo(LeadershipListener.class)
+                                    && !access.getName().equals("NONE")
+                            || access.getTargetOwner().isEquivalentTo(Admissions.class)
+                                    && Set.of("<init>", "drained", "interruptRunning", "cancelRunning")
+                                            .contains(access.getName())));
+
+    /** It was released in the package of the node's public types, and assembles the packages that use them. */
+    private static DescribedPredicate<JavaClass> isTheFacade() {
+        return JavaClass.Predicates.belongToAnyOf(OmniPaxosNode.class);
+    }
 
     private static ArchCondition<JavaClass> useOnlyWhatIsLeft() {
         return new ArchCondition<>("use only the packages that are left of their own in " + ORDER) {
@@ -167,23 +218,18 @@ class ArchitectureTest {
 
     /** The package directly below the root or below {@code internal}; empty for the root itself. */
     private static String area(JavaClass type) {
-        String name = packageOf(type);
+        String name = type.getPackageName();
         String[] parts = name.equals(ROOT)
                 ? new String[] {""}
                 : name.substring(ROOT.length() + 1).split("\\.", -1);
         return parts[0].equals("internal") ? "internal." + parts[1] : parts[0];
     }
 
-    /** The node's package-private classes and its leadership use each other. */
-    private static String packageOf(JavaClass type) {
-        return type.getPackageName().replace(".internal.tenure", ".node");
-    }
-
     private static SliceAssignment eachPackage() {
         return new SliceAssignment() {
             @Override
             public SliceIdentifier getIdentifierOf(JavaClass type) {
-                return SliceIdentifier.of(packageOf(type));
+                return SliceIdentifier.of(type.getPackageName());
             }
 
             @Override

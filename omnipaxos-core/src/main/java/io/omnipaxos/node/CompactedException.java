@@ -7,7 +7,7 @@ public class CompactedException extends RuntimeException {
 
     private final long firstIndex;
 
-    CompactedException(long wanted, long firstIndex) {
+    public CompactedException(long wanted, long firstIndex) {
         super("the log from index " + wanted
                 + " on has been compacted into a snapshot, and the first index that can be read is "
                 + firstIndex + "; subscribe from there, with a state that includes all earlier entries");

@@ -1,6 +1,7 @@
 package io.omnipaxos.node;
 
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.version.LibraryVersion;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

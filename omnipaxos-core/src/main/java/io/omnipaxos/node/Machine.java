@@ -1,6 +1,7 @@
 package io.omnipaxos.node;
 
 import io.omnipaxos.effect.ClockReading;
+import io.omnipaxos.internal.concurrent.AnswerThreads;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;

@@ -1,9 +1,7 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
 import java.util.Collections;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,22 +23,5 @@ public record ReconfigurationRequest(
     public ReconfigurationRequest {
         nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
-    }
-
-    /**
-     * The configuration that follows on the present one.
-     *
-     * @throws IllegalArgumentException if it is none; the message says why
-     */
-    ClusterConfiguration after(ClusterConfiguration present) {
-        TreeMap<Long, String> known = new TreeMap<>(present.addresses());
-        known.putAll(addresses);
-        if (!nodes.containsAll(addresses.keySet())) {
-            throw new IllegalArgumentException(
-                    "addresses are given for " + addresses.keySet() + ", but the nodes are to be " + nodes);
-        }
-        known.keySet().retainAll(nodes);
-        Quorums wanted = quorums == null ? Quorums.majority(nodes.size()) : quorums;
-        return new ClusterConfiguration(present.id() + 1, List.copyOf(nodes), wanted, known);
     }
 }

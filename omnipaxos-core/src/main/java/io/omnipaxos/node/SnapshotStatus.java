@@ -21,19 +21,4 @@ public record SnapshotStatus(
 
     /** Nothing is known. */
     public static final SnapshotStatus NONE = new SnapshotStatus(0, 0, 0, 0, null);
-
-    /** After this one was found. */
-    SnapshotStatus found(long newIndex, long newLength) {
-        return new SnapshotStatus(newIndex, newLength, taken, failed, failure);
-    }
-
-    /** After this one was stored. */
-    SnapshotStatus stored(long newIndex, long newLength) {
-        return new SnapshotStatus(newIndex, newLength, taken + 1, failed, null);
-    }
-
-    /** After an attempt failed. */
-    SnapshotStatus failed(String reason) {
-        return new SnapshotStatus(index, length, taken, failed + 1, reason);
-    }
 }

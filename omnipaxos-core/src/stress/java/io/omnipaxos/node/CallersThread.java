@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * Does one task after another, on the thread of whoever brought it or of another that is still at an earlier one. What
  * is to happen later never happens.
  */
-class CallersThread extends AbstractExecutorService implements ScheduledExecutorService {
+public class CallersThread extends AbstractExecutorService implements ScheduledExecutorService {
 
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private boolean busy;

@@ -8,11 +8,11 @@ import java.util.concurrent.ScheduledExecutorService;
  * A host without threads of its own: what they would do is done by the two threads of a test, so that those meet as often
  * as can be. Its clock stands still until it is set.
  */
-final class StressHost implements Host {
+public final class StressHost implements Host {
 
     private volatile long nanos;
 
-    void setTo(long laterNanos) {
+    public void setTo(long laterNanos) {
         nanos = laterNanos;
     }
 

@@ -10,21 +10,21 @@ import java.util.List;
 import java.util.Map;
 
 /** What the tests of this package run. */
-final class StressNodes {
+public final class StressNodes {
 
-    static final ClusterConfiguration ONE = ClusterConfiguration.majority(1, List.of(1L));
-    static final NodeSettings SETTINGS = NodeSettings.defaults("stress", 1, ONE);
-    static final Ballot BALLOT = new Ballot(1, 1, 0, 1);
+    public static final ClusterConfiguration ONE = ClusterConfiguration.majority(1, List.of(1L));
+    public static final NodeSettings SETTINGS = NodeSettings.defaults("stress", 1, ONE);
+    public static final Ballot BALLOT = new Ballot(1, 1, 0, 1);
 
     private StressNodes() {}
 
     /** One that does not run out while the clock stands still. */
-    static Lease lease(Host host, long fencingToken) {
+    public static Lease lease(Host host, long fencingToken) {
         return new Lease(BALLOT, fencingToken, host.now(), 1_000_000_000);
     }
 
     /** To nobody. */
-    static final class NoTransport implements Transport {
+    public static final class NoTransport implements Transport {
 
         @Override
         public void start(Receiver receiver) {}

@@ -6,7 +6,7 @@ import java.io.InputStream;
 
 /** A state machine of which only what it does with commands matters. */
 @FunctionalInterface
-interface ApplyOnly extends StateMachine {
+public interface ApplyOnly extends StateMachine {
 
     @Override
     default Snapshot snapshot() {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** A storage that holds nothing and refuses every snapshot. */
-class EmptyStorage implements Storage {
+public class EmptyStorage implements Storage {
 
     @Override
     public DurableState state() {

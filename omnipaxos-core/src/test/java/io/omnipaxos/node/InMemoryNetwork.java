@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /** Carries messages between nodes of one process, each handed over at once on the sender's thread. */
-final class InMemoryNetwork {
+public final class InMemoryNetwork {
 
     private final Map<Long, Transport.Receiver> receivers = new ConcurrentHashMap<>();
     private volatile Predicate<Envelope> dropped = envelope -> false;
@@ -32,7 +32,7 @@ final class InMemoryNetwork {
         return envelope.from() == pid || envelope.to() == pid;
     }
 
-    Transport transportOf(long pid) {
+    public Transport transportOf(long pid) {
         return new Transport() {
             @Override
             public void start(Receiver receiver) {

@@ -32,7 +32,7 @@ import java.util.function.UnaryOperator;
 /** Real nodes with real threads and clocks in one process. Waits are for events, never for time. */
 public final class NodeCluster implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    public static final Duration PATIENCE = Duration.ofSeconds(20);
 
     final InMemoryNetwork network = new InMemoryNetwork();
     private final Map<Long, OmniPaxosNode> nodes = new TreeMap<>();
@@ -40,7 +40,7 @@ public final class NodeCluster implements AutoCloseable {
 
     private NodeCluster() {}
 
-    NodeCluster(int size) {
+    public NodeCluster(int size) {
         this(size, settings -> settings);
     }
 
@@ -57,11 +57,11 @@ public final class NodeCluster implements AutoCloseable {
     }
 
     /** A node alone that writes to this storage and applies to this state machine. */
-    static NodeCluster ofOne(Storage storage, StateMachine stateMachine) {
+    public static NodeCluster ofOne(Storage storage, StateMachine stateMachine) {
         return ofOne(settingsOfOne(), storage, stateMachine);
     }
 
-    static NodeCluster ofOne(NodeSettings settings, Storage storage, StateMachine stateMachine) {
+    public static NodeCluster ofOne(NodeSettings settings, Storage storage, StateMachine stateMachine) {
         NodeCluster cluster = new NodeCluster();
         cluster.start(settings, storage, stateMachine, new Recorder());
         return cluster;
@@ -76,7 +76,7 @@ public final class NodeCluster implements AutoCloseable {
         node.stand();
     }
 
-    static NodeSettings settingsOfOne() {
+    public static NodeSettings settingsOfOne() {
         return unhurried(settings(1, ClusterConfiguration.majority(1, List.of(1L))));
     }
 
@@ -98,7 +98,7 @@ public final class NodeCluster implements AutoCloseable {
     }
 
     /** The settings, but for when snapshots are taken. */
-    static NodeSettings withSnapshots(NodeSettings settings, long entries, long bytes) {
+    public static NodeSettings withSnapshots(NodeSettings settings, long entries, long bytes) {
         return settings.toBuilder()
                 // Whoever waits for a snapshot waits for it, and not for the end of an append.
                 .appendTimeout(PATIENCE.multipliedBy(3))
@@ -106,11 +106,11 @@ public final class NodeCluster implements AutoCloseable {
                 .build();
     }
 
-    OmniPaxosNode node(long pid) {
+    public OmniPaxosNode node(long pid) {
         return of(nodes, pid);
     }
 
-    Recorder recorder(long pid) {
+    public Recorder recorder(long pid) {
         return of(recorders, pid);
     }
 
@@ -145,7 +145,7 @@ public final class NodeCluster implements AutoCloseable {
     }
 
     /** Takes no event away from a test that waits for it next. */
-    long awaitLeader() {
+    public long awaitLeader() {
         AtomicLong found = new AtomicLong();
         await(
                 () -> {
@@ -158,7 +158,7 @@ public final class NodeCluster implements AutoCloseable {
     }
 
     /** On a busy machine the first leader may be lost again before everybody has heard of it. */
-    long awaitLeaderOfAll() {
+    public long awaitLeaderOfAll() {
         AtomicLong found = new AtomicLong();
         await(
                 () -> {
@@ -198,7 +198,7 @@ public final class NodeCluster implements AutoCloseable {
     }
 
     /** Notes everything a node tells its application. */
-    static final class Recorder implements LeadershipListener, StateMachine {
+    public static final class Recorder implements LeadershipListener, StateMachine {
         final BlockingQueue<String> events = new LinkedBlockingQueue<>();
         final List<String> applied = new ArrayList<>();
         private volatile Runnable whenElected = () -> {};
@@ -259,7 +259,7 @@ public final class NodeCluster implements AutoCloseable {
             }
         }
 
-        synchronized List<String> applied() {
+        public synchronized List<String> applied() {
             return List.copyOf(applied);
         }
 

@@ -1,11 +1,11 @@
 package io.omnipaxos.node;
 
 /** Checked exceptions that no method declares, as Kotlin throws them. */
-final class Undeclared {
+public final class Undeclared {
 
     private Undeclared() {}
 
-    static RuntimeException thrown(Exception checked) {
+    public static RuntimeException thrown(Exception checked) {
         return Undeclared.<RuntimeException>unchecked(checked);
     }
 

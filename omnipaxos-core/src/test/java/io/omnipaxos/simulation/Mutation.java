@@ -5,9 +5,11 @@ enum Mutation {
 
     // what must be durable first
     ACCEPTED_SENT_BEFORE_SYNC("effect/EffectsBuilder", "            ReplicationMessage.Accepted.class,\n", ""),
-    PENDING_WRITE_COUNTS_AS_DURABLE("node/ReplicaStepper", "new Input.Writing(", "new Input.Persisted("),
+    PENDING_WRITE_COUNTS_AS_DURABLE("internal/embedded/ReplicaStepper", "new Input.Writing(", "new Input.Persisted("),
     BOOT_COUNTER_NOT_RAISED(
-            "node/EmbeddedSource", "storage.state().bootCounter() + 1", "Math.max(1, storage.state().bootCounter())"),
+            "internal/embedded/EmbeddedSource",
+            "storage.state().bootCounter() + 1",
+            "Math.max(1, storage.state().bootCounter())"),
 
     // what is decided
     DECIDED_BY_ONE_LESS_THAN_A_QUORUM(
@@ -189,7 +191,7 @@ enum Mutation {
             ""),
     OPERATOR_LATE_MEMBER_CONFIRMED_BY_TOO_FEW(
             "replica/Introductions", "return knownBy.size() > quorums.nodes() - quorums.read();", "return true;"),
-    OPERATOR_TOKENS_CONTINUE_AT_THE_BACKUP("node/Restoration", "return base;", "return lastIndex + 1;"),
+    OPERATOR_TOKENS_CONTINUE_AT_THE_BACKUP("internal/runtime/Restores", "return base;", "return lastIndex + 1;"),
 
     // files
     RECORD_NOT_FORCED(
@@ -223,7 +225,7 @@ enum Mutation {
                     + "            parts.effects().notice(new Notice.ReadIndex(number, parts.log().decidedIndex()));\n"
                     + "        } else if (leader != null) {\n            parts.send(leader, new ReadIndexRequest("),
     READS_BEFORE_APPLYING(
-            "node/PendingReads",
+            "internal/runtime/PendingReads",
             "SortedMap<Long, List<Read>> applied = answered.headMap(index, true);",
             "SortedMap<Long, List<Read>> applied = answered;"),
     DEPOSED_LEADER_ANSWERS_READS(
@@ -231,16 +233,21 @@ enum Mutation {
             "        if (own.leads()) {\n            parts.effects().notice(new Notice.ReadIndex(number,",
             "        if (parts.paxos().isLeading()) {\n"
                     + "            parts.effects().notice(new Notice.ReadIndex(number,"),
-    REFUSED_THOUGH_PROPOSED("node/PendingAppends", "if (byOther || pending.proposals > 1) {", "if (false) {"),
+    REFUSED_THOUGH_PROPOSED(
+            "internal/runtime/PendingAppends", "if (byOther || pending.proposals > 1) {", "if (false) {"),
 
     // names and locks
-    SESSION_EXPIRED_EARLY("node/SessionTimers", ">= session.durationNanos()", ">= session.durationNanos() / 10 * 8"),
-    SESSION_RENEWAL_NOT_RECORDED("node/PeerSessions", "timers.renewed(session, host.nanos());", ""),
-    SESSION_RENEWED_AFTER_ITS_EXPIRY("node/PeerSessions", "!leads() || timers.refuses(session)", "!leads()"),
+    SESSION_EXPIRED_EARLY(
+            "internal/embedded/SessionTimers", ">= session.durationNanos()", ">= session.durationNanos() / 10 * 8"),
+    SESSION_RENEWAL_NOT_RECORDED("internal/embedded/PeerSessions", "timers.renewed(session, host.nanos());", ""),
+    SESSION_RENEWED_AFTER_ITS_EXPIRY(
+            "internal/embedded/PeerSessions", "!leads() || timers.refuses(session)", "!leads()"),
     SESSION_RENEWED_WITHOUT_A_LEADER_LEASE(
-            "node/PeerSessions", "!leads() || timers.refuses(session)", "timers.refuses(session)"),
+            "internal/embedded/PeerSessions", "!leads() || timers.refuses(session)", "timers.refuses(session)"),
     SESSION_LEASE_COUNTED_FROM_THE_RESPONSE(
-            "node/PeerSessions", "new ClockReading(message.sentNanos(), message.sentMillis())", "host.now()"),
+            "internal/embedded/PeerSessions",
+            "new ClockReading(message.sentNanos(), message.sentMillis())",
+            "host.now()"),
     SESSION_NAME_RELEASED_BEFORE_THE_DRAIN(
             "coordination/NamedLeadership",
             "local.beginUnlimitedHandover(ending.ballot(), successor, reason);",
@@ -263,10 +270,10 @@ enum Mutation {
     SESSION_DATABASE_CLOSED_DESPITE_ITS_ROW(
             "database/ClusterView", "other.session() == session)", "other.session() == session && other.candidate())"),
     SESSION_DATABASE_RENEWED_BY_ANOTHER_ROW(
-            "node/DatabaseSessions",
+            "internal/database/DatabaseSessions",
             "own == null || own.session() != session.owner() ||",
             "own == null ||",
-            "node/DatabaseSessions",
+            "internal/database/DatabaseSessions",
             "confirmed.accept(own.lease());",
             "confirmed.accept(new Lease(own.lease().ballot(), 1, own.lease().sentAt(), duration.toNanos()));"),
     SESSION_DATABASE_ABANDONED_SESSION_KEPT("coordination/SessionKeeper", "        closeAbandoned();\n", ""),
@@ -295,10 +302,10 @@ enum Mutation {
             "database/DatabaseReplica",
             "lostIndex = highestIndex;",
             "highestIndex = 0;"),
-    DATABASE_RELEASED_LEADERSHIP_RESUMED("node/DatabaseLeadership", "endedToken = token;", ""),
-    DATABASE_LEASE_KEPT_AFTER_THE_RELEASE("node/DatabaseLeadership", "admissions.publish(null);", ""),
+    DATABASE_RELEASED_LEADERSHIP_RESUMED("internal/database/DatabaseLeadership", "endedToken = token;", ""),
+    DATABASE_LEASE_KEPT_AFTER_THE_RELEASE("internal/database/DatabaseLeadership", "admissions.publish(null);", ""),
     DATABASE_READ_ANSWERED_BY_AN_EARLIER_POLL(
-            "node/DatabaseLog", "answered = question;", "answered = Math.max(question, reads.ask(0));"),
+            "internal/database/DatabaseLog", "answered = question;", "answered = Math.max(question, reads.ask(0));"),
     DATABASE_FAILED_RENEWAL_EXTENDS_THE_LEASE(
             "database/OwnSession",
             "sentAt = null;",

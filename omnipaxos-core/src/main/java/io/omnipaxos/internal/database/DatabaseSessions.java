@@ -1,0 +1,88 @@
+package io.omnipaxos.internal.database;
+
+import io.omnipaxos.apply.Session;
+import io.omnipaxos.database.ClusterView;
+import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.runtime.FeatureLevels;
+import io.omnipaxos.internal.runtime.NodeRuntime;
+import io.omnipaxos.internal.runtime.SessionExpiry;
+import io.omnipaxos.node.Committed;
+import io.omnipaxos.node.NodeObserver;
+import io.omnipaxos.node.SessionLog;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Sessions in database mode. A session belongs to the row that its replica renews anyway, and shares that row's lease. Any
+ * replica closes it once the row is gone. Thread-safe.
+ */
+final class DatabaseSessions implements SessionLog {
+
+    private final Duration duration;
+    private final FeatureLevels features;
+    private final NodeObserver observer;
+    private final SessionExpiry expiry;
+    private final Supplier<ClusterView> cluster;
+
+    DatabaseSessions(NodeRuntime runtime, Supplier<ClusterView> cluster) {
+        this.duration = runtime.node().settings().leaseDuration();
+        this.features = runtime.features();
+        this.observer = runtime.observer();
+        this.expiry =
+                new SessionExpiry(runtime.state(), features, runtime.node().host());
+        this.cluster = cluster;
+    }
+
+    @Override
+    public long owner() {
+        ClusterView.Own own = cluster.get().own();
+        return own == null || !own.usable() ? 0 : own.session();
+    }
+
+    @Override
+    public NodeObserver observer() {
+        return observer;
+    }
+
+    @Override
+    public Duration duration(Duration configured) {
+        return duration;
+    }
+
+    @Override
+    public CompletableFuture<Committed> append(int service, byte[] command) {
+        return features.append(service, command, 0);
+    }
+
+    @Override
+    public void renew(Session session, Consumer<Lease> confirmed) {
+        ClusterView view = cluster.get();
+        ClusterView.Own own = view.own();
+        if (own != null && !isLost(session, view)) {
+            confirmed.accept(own.lease());
+        }
+    }
+
+    @Override
+    public boolean isLost(Session session) {
+        return isLost(session, cluster.get());
+    }
+
+    private static boolean isLost(Session session, ClusterView view) {
+        ClusterView.Own own = view.own();
+        return own == null || own.session() != session.owner() || session.id() < view.recoveredAt();
+    }
+
+    /** Closes the sessions whose rows are gone. */
+    void expire() {
+        ClusterView view = cluster.get();
+        for (Session session : expiry.openSessions().values()) {
+            // A view from before the session was opened may not know its row yet.
+            if (view.complete() && session.id() <= view.index() && !view.hasRow(session.owner())) {
+                expiry.close(session, 0);
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.omnipaxos.internal.embedded;
+
+import io.omnipaxos.cluster.ClusterIdentity;
+import io.omnipaxos.node.ClusterStatus;
+import io.omnipaxos.replica.Clearance;
+import io.omnipaxos.replica.ReplicaStatus;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Tells an operator how an embedded cluster regains its leader. */
+final class ClusterAdvice {
+
+    static final String STORAGE_HANGS =
+            "A write to the storage of this node does not complete. Check its volume; the node continues when the write returns";
+
+    private ClusterAdvice() {}
+
+    static ClusterStatus status(long pid, UUID storage, ReplicaView view, boolean storageHangs) {
+        ReplicaStatus replica = view.status();
+        Clearance clearance = view.clearance();
+        if (replica == null || clearance == null) {
+            return ClusterStatus.NONE;
+        }
+        ClusterIdentity identity = view.node().clusterIdentity();
+        String survivorId = replica.acceptedIndex() == 0 ? null : Restoration.survivorId(pid, storage, identity);
+        String advice = null;
+        if (storageHangs) {
+            advice = STORAGE_HANGS;
+        } else if (view.leader() == null) {
+            advice = advice(pid, replica, clearance, identity, survivorId);
+        }
+        return new ClusterStatus(identity, survivorId, clearance.conflict(), advice);
+    }
+
+    private static String advice(
+            long pid,
+            ReplicaStatus replica,
+            Clearance clearance,
+            @Nullable ClusterIdentity identity,
+            @Nullable String survivorId) {
+        String restriction = clearance.reason();
+        if (restriction != null) {
+            return restriction;
+        }
+        boolean restored =
+                identity != null && identity.baseIndex() > 0 && replica.acceptedIndex() == identity.baseIndex();
+        String first = restored
+                ? "The state is restored. A leader is elected when "
+                        + replica.configuration().quorums().read() + " of the nodes "
+                        + replica.configuration().nodes() + " have it: start the others with an empty storage. "
+                : "Start the missing nodes, and check their volumes and the network. ";
+        if (identity == null && survivorId == null) {
+            boolean replaced = replica.phase() == ReplicaStatus.Phase.LEARNING
+                    && replica.configuration().contains(pid);
+            return first
+                    + (replaced ? "If no node has data, move the storage of all nodes aside. " : "")
+                    + "If all data is lost, start the nodes with omnipaxos.recovery.restore-from";
+        }
+        String recover = "restart this node with omnipaxos.recovery.survivor=" + survivorId;
+        if (survivorId == null || replica.phase() == ReplicaStatus.Phase.LEARNING) {
+            return first
+                    + "If the quorum is lost permanently, set omnipaxos.recovery.survivor as advised by a node that kept its storage. If there is none, "
+                    + (survivorId == null
+                            ? "move the storage of all nodes aside and set omnipaxos.recovery.restore-from"
+                            : "or its decided index is below " + replica.decidedIndex() + ", " + recover);
+        }
+        return first + "If the quorum is lost permanently, and no other surviving node has a higher decided index than "
+                + replica.decidedIndex() + ", " + recover;
+    }
+}

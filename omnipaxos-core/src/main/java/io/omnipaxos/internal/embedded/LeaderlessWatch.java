@@ -1,0 +1,86 @@
+package io.omnipaxos.internal.embedded;
+
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.transport.PeerConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out why there has been no leader for long, in words for the log; each reason once. The loop's. */
+final class LeaderlessWatch {
+
+    /** Whether this node stands for election. */
+    enum Candidacy {
+        NOT_YET,
+        STANDS,
+        /** It may not vote, as while it waits to restore a backup. */
+        RESTRICTED,
+        ENDED
+    }
+
+    private final long pid;
+    private final Duration patience;
+    private String present = "";
+    private Duration presentSince = Duration.ZERO;
+    private @Nullable String told;
+
+    /** @param patience for how long there may be none for the same reason before anything is said */
+    LeaderlessWatch(long pid, Duration patience) {
+        this.pid = pid;
+        this.patience = patience;
+    }
+
+    /**
+     * Looks again.
+     *
+     * @param leaderless for how long there has been no leader, null if there is one
+     * @param candidacy once it has ended, so does the node, and nobody needs to know why it hears of no leader
+     * @return what to log, null if that is nothing or was told already
+     */
+    @Nullable
+    String news(
+            @Nullable Duration leaderless,
+            Candidacy candidacy,
+            ClusterConfiguration configuration,
+            Supplier<Map<Long, PeerConnection>> connections) {
+        if (leaderless == null || candidacy == Candidacy.ENDED) {
+            present = "";
+            told = null;
+            return null;
+        }
+        String reason = reason(candidacy, configuration, connections.get());
+        if (!reason.equals(present)) {
+            present = reason;
+            presentSince = leaderless;
+        }
+        if (reason.equals(told) || leaderless.minus(presentSince).compareTo(patience) < 0) {
+            return null;
+        }
+        told = reason;
+        return "node " + pid + " has known no leader for " + leaderless.toMillis() + " ms: " + reason;
+    }
+
+    private String reason(
+            Candidacy candidacy, ClusterConfiguration configuration, Map<Long, PeerConnection> connections) {
+        List<Long> missing = configuration.peersOf(pid).stream()
+                .filter(peer ->
+                        !connections.getOrDefault(peer, PeerConnection.UNTRIED).reachable())
+                .toList();
+        int members = configuration.nodes().size();
+        int needed = configuration.quorums().read();
+        if (members - missing.size() < needed) {
+            return needed + " of " + members + " nodes are needed to elect one, and this node does not reach "
+                    + missing;
+        }
+        if (candidacy == Candidacy.RESTRICTED) {
+            return "this node may not vote yet; the advice in its log and at the endpoint says what it waits for";
+        }
+        return candidacy == Candidacy.NOT_YET
+                ? "this node is not a candidate: its application has not started yet, or"
+                        + " omnipaxos.participate is false"
+                : "this node reaches enough others, so check their logs, and whether omnipaxos.participate"
+                        + " is false on all that are up to date";
+    }
+}

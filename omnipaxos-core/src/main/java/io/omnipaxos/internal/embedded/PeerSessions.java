@@ -1,0 +1,299 @@
+package io.omnipaxos.internal.embedded;
+
+import io.omnipaxos.admission.Admissions;
+import io.omnipaxos.apply.AppliedState;
+import io.omnipaxos.apply.Session;
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.effect.ClockReading;
+import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.runtime.FeatureLevels;
+import io.omnipaxos.internal.runtime.NodeRuntime;
+import io.omnipaxos.internal.runtime.SessionExpiry;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.lease.LeaseTerms;
+import io.omnipaxos.message.Envelope;
+import io.omnipaxos.message.LearningMessage.SessionAges;
+import io.omnipaxos.message.LearningMessage.SessionRenewal;
+import io.omnipaxos.message.LearningMessage.Stopping;
+import io.omnipaxos.message.Message;
+import io.omnipaxos.node.Committed;
+import io.omnipaxos.node.Host;
+import io.omnipaxos.node.NodeObserver;
+import io.omnipaxos.node.NodeSettings;
+import io.omnipaxos.node.SessionLog;
+import io.omnipaxos.replica.Input;
+import io.omnipaxos.transport.PeerConnection;
+import io.omnipaxos.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sessions among OmniPaxos peers. The leader confirms renewals from memory while its own lease holds, so they need no disk. A
+ * new leader has applied all earlier entries, and gives each session a full duration unless its predecessor reports how much of it
+ * has passed. It closes a session under its own token and confirms no renewal afterwards, so the close is either applied before
+ * the next leadership begins, or never.
+ *
+ * <p>Except for the methods of {@link SessionLog}, used on the loop's thread.
+ */
+final class PeerSessions implements SessionLog {
+
+    private final NodeSettings settings;
+    private final Host host;
+    private final ReplicaView view;
+    private final Admissions admissions;
+    private final NodeLoop loop;
+    private final Transport transport;
+    private final FeatureLevels features;
+    private final AppliedState state;
+    private final SessionExpiry expiry;
+    private final JointShutdown shutdown;
+    private final LongSupplier appliedIndex;
+    private final BooleanSupplier stalled;
+    private final NodeObserver observer;
+    private final long owner;
+
+    private @Nullable Renewing renewing;
+
+    // the leader's
+    private SessionTimers timers = new SessionTimers(0, 0);
+    private Ballot ledBallot = Ballot.NONE;
+    private @Nullable Report report;
+
+    /** The report with the highest token that this node has received. It may arrive before the lease. */
+    private record Report(SessionAges ages, long receivedNanos) {}
+
+    private record Renewing(Session session, Consumer<Lease> confirmed) {}
+
+    PeerSessions(
+            NodeRuntime runtime,
+            ReplicaView view,
+            NodeLoop loop,
+            Transport transport,
+            LongSupplier appliedIndex,
+            BooleanSupplier stalled,
+            long owner) {
+        this.settings = runtime.node().settings();
+        this.host = runtime.node().host();
+        this.view = view;
+        this.admissions = runtime.node().leadership().admissions();
+        this.loop = loop;
+        this.transport = transport;
+        this.features = runtime.features();
+        this.state = runtime.state();
+        this.expiry = new SessionExpiry(state, features, host);
+        this.shutdown = new JointShutdown(
+                settings, view, new StoppingNode(), runtime.threads().answers());
+        this.appliedIndex = appliedIndex;
+        this.stalled = stalled;
+        this.observer = runtime.observer();
+        this.owner = owner;
+    }
+
+    @Override
+    public long owner() {
+        return owner;
+    }
+
+    @Override
+    public NodeObserver observer() {
+        return observer;
+    }
+
+    @Override
+    public boolean isStarting() {
+        return !view.node().everLed();
+    }
+
+    @Override
+    public boolean isMember() {
+        return view.configuration().contains(settings.pid());
+    }
+
+    @Override
+    public Duration duration(Duration configured) {
+        return configured;
+    }
+
+    @Override
+    public CompletableFuture<Committed> append(int service, byte[] command) {
+        return features.append(service, command, 0);
+    }
+
+    @Override
+    public void renew(Session session, Consumer<Lease> confirmed) {
+        loop.execute(() -> {
+            renewing = new Renewing(session, confirmed);
+            ClockReading now = host.now();
+            Leader leader = view.leader();
+            // A node whose state machine hangs would never see the names and locks that it is given.
+            if (!stalled.getAsBoolean()) {
+                send(
+                        leader == null || admissions.heldLease() != null ? settings.pid() : leader.pid(),
+                        new SessionRenewal(session.id(), now.nanos(), now.wallMillis(), false));
+            }
+        });
+    }
+
+    @Override
+    public void draining(boolean draining) {
+        if (shutdown.draining(draining, host.nanos())) {
+            // The peers learn of the shutdown before they see this node's handover.
+            loop.execute(() -> shutdown.tick(host.nanos()));
+        }
+    }
+
+    /** Completes once the names and locks of nodes that shut down together no longer need this node. Thread-safe. */
+    CompletableFuture<Void> drained() {
+        CompletableFuture<Void> drained = shutdown.drained();
+        if (!drained.isDone()) {
+            loop.execute(() -> shutdown.tick(host.nanos()), shutdown::close);
+        }
+        return drained;
+    }
+
+    boolean isStopping() {
+        return shutdown.hasBegun();
+    }
+
+    /** Thread-safe. */
+    void close() {
+        shutdown.close();
+    }
+
+    private void send(long to, Message message) {
+        if (to == settings.pid()) {
+            received(to, message);
+        } else {
+            transport.send(List.of(new Envelope(
+                    settings.clusterId(), loop.configuration().id(), settings.pid(), to, message, loop.origin())));
+        }
+    }
+
+    /** Returns whether this class handles the message instead of the protocol. */
+    static boolean handles(Message message) {
+        return message instanceof SessionRenewal || message instanceof SessionAges || message instanceof Stopping;
+    }
+
+    void received(long from, Message message) {
+        if (message instanceof SessionRenewal renewal) {
+            renewalReceived(from, renewal);
+        } else if (message instanceof Stopping stopping) {
+            shutdown.received(from, stopping, host.nanos());
+        } else if (message instanceof SessionAges ages
+                && (report == null || ages.token() > report.ages().token())) {
+            report = new Report(ages, host.nanos());
+        }
+    }
+
+    private void renewalReceived(long from, SessionRenewal message) {
+        Renewing own = renewing;
+        if (!message.confirmed()) {
+            if (confirms(message.session())) {
+                send(from, new SessionRenewal(message.session(), message.sentNanos(), message.sentMillis(), true));
+            }
+        } else if (own != null && own.session().id() == message.session()) {
+            long heldNanos = new LeaseTerms(own.session().durationNanos(), settings.maxClockDrift()).heldNanos();
+            ClockReading sentAt = new ClockReading(message.sentNanos(), message.sentMillis());
+            own.confirmed().accept(new Lease(Ballot.NONE, message.session(), sentAt, heldNanos));
+        }
+    }
+
+    private boolean confirms(long session) {
+        // In this order: the lease shows that earlier closes are applied, and the index that the session was opened.
+        if (!leads() || timers.refuses(session)) {
+            return false;
+        }
+        if (session > appliedIndex.getAsLong() && !timers.isTimed(session)) {
+            // Its duration starts later, once it is applied here.
+            return true;
+        }
+        if (!expiry.openSessions().containsKey(session)) {
+            return false;
+        }
+        timers.renewed(session, host.nanos());
+        return true;
+    }
+
+    void tick() {
+        shutdown.tick(host.nanos());
+        if (leads()) {
+            closeExpired();
+        }
+    }
+
+    private void closeExpired() {
+        if (report != null) {
+            timers.inherit(report.ages(), report.receivedNanos());
+        }
+        SortedMap<Long, Session> open = expiry.openSessions();
+        timers.retain(open.keySet());
+        long now = host.nanos();
+        for (Session session : open.values()) {
+            if (timers.expires(session, now)) {
+                expiry.close(session, timers.token());
+            }
+        }
+    }
+
+    /** Passes the timers of this node's last leadership on to a later leader. */
+    void leaderKnown(Ballot leader) {
+        if (!ledBallot.isNone() && leader.isAbove(ledBallot)) {
+            passTimersTo(leader.pid());
+        }
+    }
+
+    private void passTimersTo(long pid) {
+        SessionAges ages = timers.end(host.nanos());
+        if (!ages.ageNanos().isEmpty()) {
+            send(pid, ages);
+        }
+    }
+
+    private boolean leads() {
+        Lease lease = admissions.heldLease();
+        if (lease != null && lease.fencingToken() != timers.token()) {
+            passTimersTo(settings.pid());
+            ledBallot = lease.ballot();
+            timers = new SessionTimers(lease.fencingToken(), state.tokenBefore(lease.fencingToken()));
+        }
+        return lease != null;
+    }
+
+    private final class StoppingNode implements JointShutdown.Node {
+
+        @Override
+        public void send(long pid, Stopping message) {
+            PeerSessions.this.send(pid, message);
+        }
+
+        @Override
+        public Map<Long, PeerConnection> connections() {
+            return transport.connections();
+        }
+
+        @Override
+        public boolean othersHaveSessions() {
+            return expiry.openSessions().values().stream().anyMatch(session -> session.pid() != settings.pid());
+        }
+
+        @Override
+        public void stand() {
+            loop.own(at -> new Input.Stand(true, at));
+        }
+
+        @Override
+        public void resign() {
+            loop.own(at -> new Input.Stand(false, at));
+            if (admissions.heldLease() != null) {
+                loop.own(at -> new Input.EndLeadership(0, true, at));
+            }
+        }
+    }
+}

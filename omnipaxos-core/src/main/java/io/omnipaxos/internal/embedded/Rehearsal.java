@@ -1,0 +1,127 @@
+package io.omnipaxos.internal.embedded;
+
+import io.omnipaxos.cbor.CborWriter;
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.effect.ClockReading;
+import io.omnipaxos.effect.Effects;
+import io.omnipaxos.effect.Notice;
+import io.omnipaxos.effect.WriteBatch;
+import io.omnipaxos.log.Command;
+import io.omnipaxos.log.ProposalId;
+import io.omnipaxos.message.Envelope;
+import io.omnipaxos.message.Message;
+import io.omnipaxos.node.ElectionAlgorithm;
+import io.omnipaxos.node.NodeSettings;
+import io.omnipaxos.replica.BootstrapRules;
+import io.omnipaxos.replica.Input;
+import io.omnipaxos.replica.Replica;
+import io.omnipaxos.storage.memory.MemoryStorage;
+import io.omnipaxos.wire.MessageReader;
+import io.omnipaxos.wire.MessageWriter;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * JVM warm-up for leader changes. The first handover of a process takes about ten times as long as later ones, because it
+ * loads classes while no node leads. This task runs twenty handovers among three replicas in memory, once after startup.
+ * It shares no state with the real node and uses neither disk nor network.
+ */
+final class Rehearsal implements Runnable {
+
+    private static final List<Long> PIDS = List.of(1L, 2L, 3L);
+    private static final int HANDOVERS = 20;
+    private static final int MOMENTS_OF_A_TICK = 500;
+    /** Far more than it takes; a rehearsal that went wrong must end. */
+    private static final int MOMENTS = 200_000;
+
+    private final Queue<Envelope> underWay = new ArrayDeque<>();
+    private final List<Actor> actors;
+    private ClockReading now = new ClockReading(1, 1);
+    private int leaderships;
+
+    Rehearsal() {
+        ClusterConfiguration configuration = new ClusterConfiguration(1, PIDS, Quorums.majority(PIDS.size()));
+        this.actors = PIDS.stream()
+                .map(pid -> new Actor(NodeSettings.defaults("rehearsal", pid, configuration)))
+                .toList();
+    }
+
+    @Override
+    public void run() {
+        actors.forEach(actor -> actor.step(new Input.Stand(true, now)));
+        for (int moment = 0; moment < MOMENTS && leaderships < HANDOVERS; moment++) {
+            now = new ClockReading(now.nanos() + 100_000, now.wallMillis());
+            if (moment % MOMENTS_OF_A_TICK == 0) {
+                actors.forEach(actor -> actor.step(new Input.Tick(now)));
+            }
+            Envelope next = underWay.poll();
+            if (next != null) {
+                deliver(next);
+            }
+        }
+    }
+
+    /** How often one of them has led. */
+    int leaderships() {
+        return leaderships;
+    }
+
+    private void deliver(Envelope envelope) {
+        CborWriter out = new CborWriter();
+        MessageWriter.writePacked(out, envelope.message());
+        Message read = MessageReader.read(out.toByteArray());
+        Envelope received = new Envelope(
+                envelope.clusterId(),
+                envelope.configurationId(),
+                envelope.from(),
+                envelope.to(),
+                read,
+                envelope.origin());
+        actors.get((int) envelope.to() - 1).step(new Input.Received(received, now));
+    }
+
+    private final class Actor {
+        private final long pid;
+        private final MemoryStorage storage = new MemoryStorage();
+        private final Replica replica;
+        private long applied;
+
+        Actor(NodeSettings settings) {
+            pid = settings.pid();
+            storage.write(WriteBatch.bootCounter(1));
+            replica =
+                    ReplicaStepper.replica(settings, BootstrapRules.IMMEDIATE, storage, ElectionAlgorithm.BALLOT, now);
+        }
+
+        void step(Input input) {
+            Effects effects = replica.step(input);
+            underWay.addAll(effects.sendNow());
+            boolean writes = !effects.persist().isEmpty();
+            if (writes) {
+                storage.write(effects.persist());
+            }
+            underWay.addAll(effects.sendAfterSync());
+            if (writes) {
+                step(new Input.Persisted(now));
+            }
+            if (effects.applyThrough() > applied) {
+                applied = effects.applyThrough();
+                step(new Input.Applied(applied, now));
+            }
+            effects.notices().forEach(this::act);
+        }
+
+        private void act(Notice notice) {
+            if (notice instanceof Notice.Granted) {
+                leaderships++;
+                ProposalId id = new ProposalId(pid, 1, leaderships);
+                step(new Input.Proposed(List.of(new Command(id, leaderships, 0, new byte[1])), now));
+                step(new Input.EndLeadership(0, false, now));
+            } else if (notice instanceof Notice.Ending ending) {
+                step(new Input.Release(ending.ballot(), ending.successor(), now));
+            }
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.omnipaxos.internal.runtime;
+
+import io.omnipaxos.admission.Admissions;
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.internal.tenure.Grantor;
+import io.omnipaxos.internal.tenure.LeadershipContext;
+import io.omnipaxos.internal.tenure.LocalLeadership;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.LeadershipListener;
+import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.node.Host;
+import io.omnipaxos.node.NodeEvent;
+import io.omnipaxos.node.NodeSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the leadership of the cluster to the log that grants it. It adds what only this leadership needs: the release waits
+ * for this node's names, and a node that shuts down waits for its successor. Used on the loop, unless a method says otherwise.
+ */
+public final class ClusterLeadership implements Grantor {
+
+    private final NodeSettings settings;
+    private final NodeView view;
+    private final Supplier<List<Long>> members;
+    private final LocalLeadership local;
+
+    private volatile @Nullable Started started;
+    private volatile CompletableFuture<Void> namesReleased = CompletableFuture.completedFuture(null);
+
+    /** Completes once there is a leader again after a handover. */
+    private CompletableFuture<Void> takenOver = CompletableFuture.completedFuture(null);
+
+    /** The log's part in a handover. See {@link Grantor}. */
+    interface Protocol {
+
+        void endLeadership(long successor, boolean evenIfNobodyFollows);
+
+        void release(Ballot ballot, long successor);
+
+        /** Returns whether this node is about to become leader. */
+        default boolean isTakingOver() {
+            return false;
+        }
+    }
+
+    private record Started(Protocol protocol, LeadershipContext context) {}
+
+    public ClusterLeadership(
+            NodeSettings settings,
+            Host host,
+            NodeView view,
+            Supplier<List<Long>> members,
+            LeadershipListener listener) {
+        this.members = members;
+        this.settings = settings;
+        this.view = view;
+        this.local = new LocalLeadership("", host, this);
+        Leaderships.Registration unused = local.addListener(listener);
+    }
+
+    /** Thread-safe. */
+    public LocalLeadership local() {
+        return local;
+    }
+
+    /** Thread-safe. */
+    public Admissions admissions() {
+        return local.admissions();
+    }
+
+    void start(Protocol protocol, LeadershipContext context) {
+        started = new Started(protocol, context);
+        local.start(context);
+    }
+
+    /** Makes the next handover wait for this node's names, which need a leader until they are released. Thread-safe. */
+    void awaitNames(CompletableFuture<Void> released) {
+        namesReleased = released;
+    }
+
+    public void beginHandover(Ballot ballot, long successor, String reason) {
+        takenOver.complete(null);
+        takenOver = successor == 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
+        local.beginHandover(ballot, successor, reason);
+    }
+
+    /** @param leader null if there is none */
+    void leaderChanged(@Nullable Ballot leader, String reason) {
+        local.leaderChanged(view.leaderChanged(leader, reason));
+        if (leader != null) {
+            stopWaitingForSuccessor();
+        }
+    }
+
+    /** Has no effect during a handover, in which the known leader is this node itself, after a pause. */
+    public void stopWaitingForSuccessor() {
+        if (!local.isHandingOver()) {
+            takenOver.complete(null);
+        }
+    }
+
+    /** Completes once there is a leader again, or after half an election timeout. Never fails. Thread-safe. */
+    public CompletableFuture<Void> takenOver() {
+        Started current = started();
+        LeadershipContext context = current.context();
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        Runnable complete = () -> context.answers().execute(() -> result.complete(null));
+        context.loop()
+                .execute(
+                        () -> {
+                            if (takenOver.isDone() && current.protocol().isTakingOver()) {
+                                // The others have promised this node's ballot, and wait for it unless it passes that
+                                // on.
+                                takenOver = new CompletableFuture<>();
+                            }
+                            Duration timeout = settings.electionTimeout().dividedBy(2);
+                            CompletableFuture<Void> unused = context.bounded(takenOver, timeout, () -> {})
+                                    .thenRun(complete);
+                        },
+                        complete);
+        return result;
+    }
+
+    /** Ends the leadership of a node that has stopped itself. */
+    void failed(String reason) {
+        admissions().close();
+        view.happened(NodeEvent.Kind.FAILURE, reason);
+        local.abort(reason);
+        leaderChanged(null, reason);
+        takenOver.complete(null);
+    }
+
+    void stop(String reason) {
+        local.stop(reason);
+        takenOver.complete(null);
+    }
+
+    private Started started() {
+        return Objects.requireNonNull(started, "the node is not started");
+    }
+
+    @Override
+    public long pid() {
+        return settings.pid();
+    }
+
+    @Override
+    public @Nullable Leader knownLeader() {
+        return view.leader();
+    }
+
+    @Override
+    public @Nullable String invalidSuccessor(long pid) {
+        List<Long> pids = members.get();
+        return pids.contains(pid)
+                ? null
+                : "node " + pid + " is not a member: leadership can be transferred to one of " + pids;
+    }
+
+    @Override
+    public void endLeadership(long successor, boolean evenIfNobodyFollows) {
+        started().protocol().endLeadership(successor, evenIfNobodyFollows);
+    }
+
+    @Override
+    public void release(Ballot ballot, long successor) {
+        started().protocol().release(ballot, successor);
+    }
+
+    @Override
+    public CompletableFuture<Void> readyToRelease() {
+        return namesReleased;
+    }
+}

@@ -1,0 +1,22 @@
+package io.omnipaxos.internal.runtime;
+
+import io.omnipaxos.apply.Services;
+import io.omnipaxos.node.Host;
+import io.omnipaxos.node.NodeObserver;
+import io.omnipaxos.node.NodeSettings;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * The parts of a node that exist before its start and after its end.
+ *
+ * @param failed called once, under the loop's lock, when the node has stopped itself
+ */
+public record NodeContext(
+        NodeSettings settings,
+        Host host,
+        NodeView view,
+        ClusterLeadership leadership,
+        Services services,
+        List<NodeObserver> observers,
+        BiConsumer<NodeRuntime, Throwable> failed) {}

@@ -1,0 +1,77 @@
+package io.omnipaxos.internal.embedded;
+
+import static io.omnipaxos.internal.embedded.LeaderlessWatch.Candidacy.ENDED;
+import static io.omnipaxos.internal.embedded.LeaderlessWatch.Candidacy.NOT_YET;
+import static io.omnipaxos.internal.embedded.LeaderlessWatch.Candidacy.RESTRICTED;
+import static io.omnipaxos.internal.embedded.LeaderlessWatch.Candidacy.STANDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.transport.PeerConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class LeaderlessWatchTest {
+
+    private static final ClusterConfiguration THREE = ClusterConfiguration.majority(1, List.of(1L, 2L, 3L));
+    private static final Duration LONG = Duration.ofSeconds(5);
+    private static final PeerConnection REACHED = new PeerConnection(true, Duration.ZERO, Duration.ZERO, null);
+
+    private final LeaderlessWatch watch = new LeaderlessWatch(1, LONG);
+
+    @Test
+    void saysWhoIsMissingOnceForEachReason() {
+        assertThat(watch.news(Duration.ZERO, STANDS, THREE, Map::of)).isNull();
+        assertThat(watch.news(LONG.minusMillis(1), STANDS, THREE, Map::of)).isNull();
+        assertThat(watch.news(LONG, STANDS, THREE, Map::of))
+                .isEqualTo(
+                        "node 1 has known no leader for 5000 ms: 2 of 3 nodes are needed to elect one, and this node does"
+                                + " not reach [2, 3]");
+        assertThat(watch.news(LONG.multipliedBy(9), STANDS, THREE, Map::of)).isNull();
+    }
+
+    @Test
+    void givesThemTimeToElectOneOnceEnoughAreThere() {
+        assertThat(watch.news(Duration.ZERO, STANDS, THREE, Map::of)).isNull();
+
+        assertThat(watch.news(LONG, STANDS, THREE, () -> Map.of(2L, REACHED))).isNull();
+        assertThat(watch.news(LONG.multipliedBy(2), STANDS, THREE, () -> Map.of(2L, REACHED)))
+                .contains("this node reaches enough others");
+    }
+
+    @Test
+    void saysItAgainAfterThereWasALeader() {
+        assertThat(watch.news(Duration.ZERO, STANDS, THREE, Map::of)).isNull();
+        assertThat(watch.news(LONG, STANDS, THREE, Map::of)).isNotNull();
+        assertThat(watch.news(null, STANDS, THREE, Map::of)).isNull();
+
+        assertThat(watch.news(Duration.ZERO, STANDS, THREE, Map::of)).isNull();
+        assertThat(watch.news(LONG, STANDS, THREE, Map::of)).isNotNull();
+    }
+
+    @Test
+    void saysThatItsOwnApplicationHasNotStarted() {
+        ClusterConfiguration alone = ClusterConfiguration.majority(1, List.of(1L));
+        assertThat(watch.news(Duration.ZERO, NOT_YET, alone, Map::of)).isNull();
+
+        assertThat(watch.news(LONG, NOT_YET, alone, Map::of)).contains("its application has not started yet");
+    }
+
+    @Test
+    void doesNotBlameTheCandidacyOfANodeThatMayNotVote() {
+        assertThat(watch.news(Duration.ZERO, RESTRICTED, THREE, () -> Map.of(2L, REACHED)))
+                .isNull();
+
+        assertThat(watch.news(LONG, RESTRICTED, THREE, () -> Map.of(2L, REACHED)))
+                .contains("may not vote yet")
+                .doesNotContain("omnipaxos.participate");
+    }
+
+    @Test
+    void saysNothingWhileTheNodeEnds() {
+        assertThat(watch.news(Duration.ZERO, ENDED, THREE, Map::of)).isNull();
+        assertThat(watch.news(LONG, ENDED, THREE, Map::of)).isNull();
+    }
+}

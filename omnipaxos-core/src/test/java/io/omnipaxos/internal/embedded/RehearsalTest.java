@@ -1,0 +1,17 @@
+package io.omnipaxos.internal.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class RehearsalTest {
+
+    @Test
+    void leadershipIsHandedOverAgainAndAgain() {
+        Rehearsal rehearsal = new Rehearsal();
+
+        rehearsal.run();
+
+        assertThat(rehearsal.leaderships()).isGreaterThan(3);
+    }
+}
