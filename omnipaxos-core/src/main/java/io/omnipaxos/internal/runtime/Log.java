@@ -81,7 +81,7 @@ public interface Log extends ClusterLeadership.Protocol {
         /** Acquires what the log needs. If this fails, the node can be started again. */
         Opener prepare();
 
-        /** @param running whether the node has started, and has neither stopped nor failed */
+        /** Returns the status. A node is running if it has started, and has neither stopped nor failed. */
         LogStatus status(boolean running);
     }
 
