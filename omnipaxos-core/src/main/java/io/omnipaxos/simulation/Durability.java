@@ -10,7 +10,9 @@ import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -54,6 +56,14 @@ final class Durability {
                     .toArray();
             committed =
                     Math.max(committed, sorted[sorted.length - members.quorums().write()]);
+        }
+    }
+
+    /** Observes the files before and after a write, when the storage relies on all of them. */
+    void betweenWrites(long pid, SimulatedDisk disk) {
+        List<Path> unsynced = disk.unsyncedFiles();
+        if (!unsynced.isEmpty()) {
+            invariants.broken("node " + pid + " relies on " + unsynced + " before it is durable");
         }
     }
 

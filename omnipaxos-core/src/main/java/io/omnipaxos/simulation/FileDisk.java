@@ -12,9 +12,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +43,26 @@ final class FileDisk extends SimulatedDisk {
     @Override
     Storage openFor(SimulatedHost host) {
         View opened = new View(host, machine.copy());
+        for (Path path : machine.files()) {
+            if (!machine.file(path).isForced()) {
+                opened.unsyncedContent.add(path);
+            }
+            if (!machine.isDurable(path)) {
+                opened.unsyncedNames.add(path);
+            }
+        }
         view = opened;
         return FileStorage.open(settings, opened);
+    }
+
+    @Override
+    List<Path> unsyncedFiles() {
+        View present = view;
+        return present == null || hasFailed()
+                ? List.of()
+                : Stream.concat(present.unsyncedContent.stream(), present.unsyncedNames.stream())
+                        .filter(FileDisk::isChecked)
+                        .toList();
     }
 
     @Override
@@ -139,6 +160,8 @@ final class FileDisk extends SimulatedDisk {
         private final SimulatedHost host;
         private final SimulatedFileSystem seen;
         private final Deque<Change> open = new ArrayDeque<>();
+        private final Set<Path> unsyncedContent = new HashSet<>();
+        private final Set<Path> unsyncedNames = new HashSet<>();
 
         View(SimulatedHost host, SimulatedFileSystem seen) {
             this.host = host;
@@ -232,6 +255,7 @@ final class FileDisk extends SimulatedDisk {
         @Override
         public OpenFile create(Path file) throws IOException {
             OpenFile created = seen.create(file);
+            unsyncedNames.add(file);
             add(file, files -> files.create(file));
             return new OpenView(file, created);
         }
@@ -239,12 +263,18 @@ final class FileDisk extends SimulatedDisk {
         @Override
         public void rename(Path from, Path to) throws IOException {
             seen.rename(from, to);
+            unsyncedNames.add(to);
+            if (unsyncedContent.remove(from)) {
+                unsyncedContent.add(to);
+            }
             add(to, files -> files.rename(from, to));
         }
 
         @Override
         public void delete(Path file) throws IOException {
             seen.delete(file);
+            unsyncedNames.remove(file);
+            unsyncedContent.remove(file);
             add(file, files -> files.delete(file));
         }
 
@@ -254,6 +284,7 @@ final class FileDisk extends SimulatedDisk {
             if (takeFailure()) {
                 throw new IOException("the disk fails");
             }
+            unsyncedNames.clear();
             addSync(directory, files -> files.forceDirectory(directory));
         }
 
@@ -292,12 +323,14 @@ final class FileDisk extends SimulatedDisk {
                 byte[] bytes = new byte[source.remaining()];
                 source.get(bytes);
                 file.write(ByteBuffer.wrap(bytes), position);
+                unsyncedContent.add(path);
                 add(path, new Write(path, bytes, position));
             }
 
             @Override
             public void truncate(long size) throws IOException {
                 file.truncate(size);
+                unsyncedContent.add(path);
                 add(path, files -> files.file(path).truncate(size));
             }
 
@@ -308,6 +341,7 @@ final class FileDisk extends SimulatedDisk {
                     addSync(path, files -> files.file(path).forceInVain());
                     throw new IOException("the disk fails");
                 }
+                unsyncedContent.remove(path);
                 addSync(path, files -> files.file(path).force());
             }
 

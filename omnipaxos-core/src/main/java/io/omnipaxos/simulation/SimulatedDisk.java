@@ -1,6 +1,8 @@
 package io.omnipaxos.simulation;
 
 import io.omnipaxos.storage.Storage;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 
@@ -79,6 +81,11 @@ abstract class SimulatedDisk {
     }
 
     abstract Storage openFor(SimulatedHost host);
+
+    /** Returns the segments and snapshots whose content or name the running process has not synced. */
+    List<Path> unsyncedFiles() {
+        return List.of();
+    }
 
     /**
      * The process has ended at this time, or could not begin, or none runs.

@@ -56,6 +56,10 @@ public final class SimulatedFile implements OpenFile {
                 && seen[position] == durable[position];
     }
 
+    boolean isForced() {
+        return unforcedSectors.isEmpty() && !sizeUnforced;
+    }
+
     byte at(int position) {
         return seen[position];
     }

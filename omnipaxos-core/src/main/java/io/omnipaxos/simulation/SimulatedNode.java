@@ -284,6 +284,7 @@ public final class SimulatedNode {
         return new WatchedStorage.Watcher() {
             @Override
             public void writes(WriteBatch batch) {
+                parts.durability().betweenWrites(pid(), disk);
                 acknowledged.begin(batch);
                 Ballot promise = batch.promise();
                 if (promise != null) {
@@ -297,6 +298,7 @@ public final class SimulatedNode {
 
             @Override
             public void wrote(WriteBatch batch, Storage storage) {
+                parts.durability().betweenWrites(pid(), disk);
                 tellOf(batch, host);
                 host.whenReached(() -> {
                     acknowledged.done();

@@ -59,7 +59,8 @@ public final class SessionClient {
     private long highestToken;
     private long renewals;
     private long renewedSession;
-    private long renewalsLostUntil;
+    private long disturbedUntil;
+    private boolean delaysConfirmations;
     private boolean detached;
 
     SessionClient(SessionWorkload run, Host host) {
@@ -216,7 +217,11 @@ public final class SessionClient {
 
     private boolean hasRunOut(long session) {
         Lease lease = leases.get(session);
-        return lease != null && host.nanos() - lease.sentAt().nanos() >= lease.durationNanos();
+        return lease != null && remainingNanos(lease) <= 0;
+    }
+
+    private long remainingNanos(Lease lease) {
+        return lease.sentAt().nanos() + lease.durationNanos() - host.nanos();
     }
 
     /** The log closes no session for which a lease that it has confirmed still holds. */
@@ -239,7 +244,7 @@ public final class SessionClient {
         if (current != null && lease == null) {
             tasks.add("end session " + current.id());
         } else if (current != null) {
-            if (host.nanos() - lease.sentAt().nanos() > current.session.durationNanos() / 3) {
+            if (host.nanos() - lease.sentAt().nanos() > current.session.durationNanos() / 5) {
                 tasks.add("repeat renewal " + renewals);
             }
             model().names.forEach((name, state) -> {
@@ -340,22 +345,36 @@ public final class SessionClient {
             return result;
         }
 
-        /** Loses renewals for about one duration, so that the next one races the expiry. */
+        /** Loses renewals or delays their confirmations for about one duration, so that they race the expiry. */
         @Override
         public void renew(SessionLog log, Session session, Consumer<Lease> confirmed) {
             renewals++;
-            if (run.losesRenewals
-                    && run.now() >= renewalsLostUntil
-                    && run.oneIn(renewedSession == session.id() ? 30 : 6)) {
-                renewalsLostUntil = run.now() + (long) (session.durationNanos() * run.random.nextDouble(0.7, 1.2));
+            int odds = renewedSession == session.id() ? 30 : 6;
+            if (run.losesRenewals && run.now() >= disturbedUntil && run.oneIn(odds)) {
+                disturbedUntil = run.now() + (long) (session.durationNanos() * run.random.nextDouble(0.7, 1.2));
+                delaysConfirmations = run.oneIn(3);
             }
             renewedSession = session.id();
-            if (run.now() >= renewalsLostUntil || !run.isActive()) {
-                log.renew(session, lease -> {
+            if (isDisturbed() && !delaysConfirmations) {
+                return;
+            }
+            log.renew(session, lease -> {
+                Runnable deliver = () -> {
                     record(session, lease);
                     confirmed.accept(lease);
-                });
-            }
+                };
+                if (!isDisturbed() || !delaysConfirmations) {
+                    deliver.run();
+                } else if (run.oneIn(2)) {
+                    after(remainingNanos(leases.getOrDefault(session.id(), lease)) + 1000, deliver);
+                } else {
+                    after(remainingNanos(lease) * 9 / 10, deliver);
+                }
+            });
+        }
+
+        private boolean isDisturbed() {
+            return run.now() < disturbedUntil && run.isActive();
         }
 
         private void record(Session session, Lease lease) {
@@ -372,8 +391,7 @@ public final class SessionClient {
             Lease known = leases.get(session.id());
             if (known == null || known.sentAt().nanos() < lease.sentAt().nanos()) {
                 leases.put(session.id(), lease);
-                after(
-                        lease.sentAt().nanos() + lease.durationNanos() - host.nanos() + 1000,
+                after(remainingNanos(lease) + 1000,
                         SessionClient.this::checkLease);
             }
             if (run.expired.contains(session.id())) {
