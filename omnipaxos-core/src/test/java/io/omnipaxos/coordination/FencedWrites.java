@@ -32,22 +32,35 @@ final class FencedWrites implements Service, StateMachine {
         this.client = client;
     }
 
-    /** Later writes may be nested in this lock, whether it is still held or not. */
+    /** Later writes may be made under this lock, whether it is still held or not. */
     void remember(Grant lock) {
         earlier = latest;
         latest = lock;
+        leadAndWrite();
+    }
+
+    void observeLeadership() {
+        if (client.node.leadership().isLeader()) {
+            client.node.leadership().run(run.clusterTokens::add);
+        }
     }
 
     void write(Grant inner) {
         Grant other = inner.equals(latest) ? earlier : latest;
-        Grant outer = other != null && run.oneIn(3) ? other : inner;
-        if (!client.node.leadership().isLeader() || run.oneIn(2)) {
-            write(0, outer, inner);
+        write(0, other != null && run.oneIn(3) ? other : inner, inner);
+    }
+
+    /** Starts leader-only work, if this node leads, that may outlast the leadership and then writes under a lock. */
+    private void leadAndWrite() {
+        if (!client.node.leadership().isLeader()) {
             return;
         }
-        client.node.leadership().run(token -> {
-            run.clusterTokens.add(token);
-            write(token, outer, inner);
+        Admission work = client.node.leadership().admit();
+        client.within(4 * run.unitNanos, () -> {
+            try (work;
+                    Admission.Scope scope = work.bind()) {
+                write(work.fencingToken(), latest, latest);
+            }
         });
     }
 
@@ -76,6 +89,7 @@ final class FencedWrites implements Service, StateMachine {
         long cluster = payload.getLong();
         long outer = payload.getLong();
         long inner = payload.getLong();
+        run.clients.forEach(other -> other.writes.observeLeadership());
         Long successor = run.clusterTokens.higher(cluster);
         run.check(
                 client.model().isAssigned(outer)

@@ -20,6 +20,7 @@ import io.omnipaxos.service.session.SessionTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,9 @@ public final class SessionClient {
     private final ScheduledExecutorService thread;
     private final LockCalls locks;
     private final List<Holding> holdings = new ArrayList<>();
+    private final List<Admission> longWork = new ArrayList<>();
+    private final Set<Long> usedSessions = new HashSet<>();
+    private final Map<Session, Long> firstRenewals = new LinkedHashMap<>();
     private final Set<Long> electedTokens = new HashSet<>();
 
     /** The newest confirmed lease of each session that arrived before the previous one had run out. */
@@ -83,6 +87,16 @@ public final class SessionClient {
         audit();
     }
 
+    /** Half of the shutdowns begin with work that outlasts the drain. */
+    public void shuttingDown() {
+        if (run.oneIn(2)) {
+            SessionWorkload.NAMES.stream()
+                    .map(this::name)
+                    .filter(Leadership::isLeader)
+                    .forEach(name -> outlastTheDrain(name.admit()));
+        }
+    }
+
     public void ended() {
         detached = true;
         run.clients.remove(this);
@@ -95,6 +109,9 @@ public final class SessionClient {
     /** Returns the session whose lease holds, or 0. */
     long session() {
         SessionLease session = coordinator.session();
+        if (session != null) {
+            usedSessions.add(session.id());
+        }
         return session == null || session.held() == null ? 0 : session.id();
     }
 
@@ -175,11 +192,16 @@ public final class SessionClient {
         }
         within(run.paceNanos, this::act);
         String name = run.pick(SessionWorkload.NAMES);
-        switch (run.random.nextInt(11)) {
+        switch (run.random.nextInt(12)) {
             case 0 -> name(name).resign();
             case 1 -> name(name).transferTo(1 + run.random.nextInt(4));
             case 2, 3, 4 -> work(name);
             case 5 -> node.stepAsideFromNames(run.oneIn(3));
+            case 6 -> {
+                if (run.changesLeaders) {
+                    node.leadership().resign();
+                }
+            }
             default -> locks.acquire(run.pick(SessionWorkload.KEYS));
         }
     }
@@ -192,6 +214,10 @@ public final class SessionClient {
         }
         Admission work = name(name).admit();
         long token = work.fencingToken();
+        if (run.oneIn(8)) {
+            outlastTheDrain(work);
+            return;
+        }
         AtomicBoolean running = new AtomicBoolean(true);
         holdings.add(new Holding(name, session, token, () -> running.get() && session() == session));
         if (run.oneIn(3)) {
@@ -203,6 +229,14 @@ public final class SessionClient {
                         token, work::bind, () -> name(name).holdsLease(token)));
                 running.set(false);
             }
+        });
+    }
+
+    private void outlastTheDrain(Admission work) {
+        longWork.add(work);
+        within(4 * run.unitNanos, () -> {
+            longWork.remove(work);
+            work.close();
         });
     }
 
@@ -238,6 +272,7 @@ public final class SessionClient {
     private void audit() {
         after(run.unitNanos / 2, this::audit);
         checkLease();
+        writes.observeLeadership();
         List<String> tasks = new ArrayList<>();
         SessionLease current = coordinator.session();
         Lease lease = current == null ? null : current.held();
@@ -248,7 +283,10 @@ public final class SessionClient {
                 tasks.add("repeat renewal " + renewals);
             }
             model().names.forEach((name, state) -> {
-                if (state.session() == current.id() && !name(name).isLeader() && !hasWork(state.token())) {
+                if (state.session() == current.id()
+                        && !name(name).isLeader()
+                        && !hasWork(state.token())
+                        && longWork.isEmpty()) {
                     addTask(tasks, SessionCommand.UpdateNames.class, "take or release " + name + " " + state.token());
                 }
             });
@@ -349,6 +387,13 @@ public final class SessionClient {
         @Override
         public void renew(SessionLog log, Session session, Consumer<Lease> confirmed) {
             renewals++;
+            firstRenewals.putIfAbsent(session, host.nanos());
+            if (run.losesRenewals && run.isActive() && firstRenewals.size() > 1 && run.oneIn(8)) {
+                // A late renewal of an earlier session.
+                Session earlier = List.copyOf(firstRenewals.keySet()).get(firstRenewals.size() - 2);
+                log.renew(earlier, lease -> record(earlier, lease));
+                return;
+            }
             int odds = renewedSession == session.id() ? 30 : 6;
             if (run.losesRenewals && run.now() >= disturbedUntil && run.oneIn(odds)) {
                 disturbedUntil = run.now() + (long) (session.durationNanos() * run.random.nextDouble(0.7, 1.2));
@@ -383,19 +428,24 @@ public final class SessionClient {
                     lease.durationNanos() <= session.durationNanos() * (1 - drift) / (1 + drift) + 1,
                     "%s leaves no margin for clock drift",
                     lease);
-            SessionLease current = coordinator.session();
-            if (current != null && current.id() == session.id() && hasRunOut(session.id())) {
+            run.check(
+                    !run.leaderExpires || lease.sentAt().nanos() >= firstRenewals.get(session),
+                    "%s belongs to another session than %s",
+                    lease,
+                    session);
+            run.check(
+                    !run.expired.contains(session.id()) || !lease.holdsAt(host.now()),
+                    "%s is confirmed for a closed session",
+                    lease);
+            checkLease();
+            if (usedSessions.contains(session.id()) && hasRunOut(session.id())) {
                 after(1000, SessionClient.this::checkLease);
                 return;
             }
             Lease known = leases.get(session.id());
             if (known == null || known.sentAt().nanos() < lease.sentAt().nanos()) {
                 leases.put(session.id(), lease);
-                after(remainingNanos(lease) + 1000,
-                        SessionClient.this::checkLease);
-            }
-            if (run.expired.contains(session.id())) {
-                checkExpiry(session.id());
+                after(remainingNanos(lease) + 1000, SessionClient.this::checkLease);
             }
         }
 
@@ -403,6 +453,7 @@ public final class SessionClient {
         public boolean detach(boolean graceful) {
             long session = session();
             boolean idle = coordinator.detach(graceful);
+            run.check(!idle || longWork.isEmpty(), "a node gives up its session while work is running");
             detached = true;
             run.check(holdings().isEmpty(), "a stopped node holds %s", holdings());
             if (graceful) {

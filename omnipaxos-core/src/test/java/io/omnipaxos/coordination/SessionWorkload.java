@@ -36,11 +36,13 @@ public final class SessionWorkload {
     final ModelHistory history;
     final List<SessionClient> clients = new ArrayList<>();
 
-    /** Each run draws how busy its processes are, and whether their renewals and appends fail. */
+    /** Each run draws how busy its processes are, whether the leader resigns, and whether renewals and appends fail. */
     final long paceNanos;
 
     final boolean losesRenewals;
+    final boolean changesLeaders;
     final double appendFailures;
+    boolean leaderExpires;
 
     /** The tokens of the cluster's leaderships that were observed. */
     final NavigableSet<Long> clusterTokens = new TreeSet<>();
@@ -63,7 +65,6 @@ public final class SessionWorkload {
     private final Map<String, Long> highestTokens = new HashMap<>();
     private long highestIndex;
     private int grants;
-    private boolean leaderExpires;
 
     /** A name or lock that a process has been given, and whether the process may act under it. */
     record Holding(String resource, long session, long token, BooleanSupplier valid) {
@@ -95,6 +96,7 @@ public final class SessionWorkload {
         this.history = new ModelHistory(broken);
         this.paceNanos = unitNanos * pick(List.of(1, 2, 6)) / 2;
         this.losesRenewals = random.nextBoolean();
+        this.changesLeaders = random.nextBoolean();
         this.appendFailures = pick(List.of(0.0, 0.05, 0.2));
         // Short sessions expire within the short faults of a scenario.
         this.settings = new CoordinationSettings(

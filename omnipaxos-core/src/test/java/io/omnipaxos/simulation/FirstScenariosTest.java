@@ -2,6 +2,7 @@ package io.omnipaxos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.database.DatabaseSimulation;
 import io.omnipaxos.node.ElectionAlgorithm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ class FirstScenariosTest {
     static final long SEEDS = 2_000;
 
     private static final long SEEDS_OF_OTHERS = 300;
+    private static final long SESSION_SEEDS = 30;
 
     @Test
     void operatorScenariosEndWithOneHealthyCluster() {
@@ -22,6 +24,14 @@ class FirstScenariosTest {
                 Scenario.FIRST_OPERATOR_SEED, 600, Runtime.getRuntime().availableProcessors());
 
         assertThat(report.replacedDisks()).isGreaterThan(report.runs());
+    }
+
+    @Test
+    void namesAndLocksKeepTheirGuarantees() {
+        int threads = Runtime.getRuntime().availableProcessors();
+
+        assertThat(SessionSimulation.run(0, SESSION_SEEDS, threads)).isGreaterThan(SESSION_SEEDS);
+        DatabaseSimulation.WithSessions.run(0, SESSION_SEEDS, threads);
     }
 
     @ParameterizedTest

@@ -4,6 +4,23 @@ package io.omnipaxos.simulation;
 enum Mutation {
 
     // what must be durable first
+    PROMISE_SENT_BEFORE_SYNC("effect/EffectsBuilder", "            ReplicationMessage.Promise.class,\n", ""),
+    FIRST_GRANT_SENT_BEFORE_SYNC(
+            "effect/WriteBatch", " || largestGrantNanos != null || membership != null;", " || membership != null;"),
+    LEADER_COUNTS_ITSELF_BEFORE_SYNC(
+            "replication/Leading",
+            "accepted[position] = log.durableInRound();",
+            "accepted[position] = log.acceptedIndex();"),
+    ROUND_COUNTED_BEFORE_SYNC(
+            "replication/ReplicaLog", "return roundIsDurable ? durableIndex : 0;", "return durableIndex;"),
+    HEARTBEAT_ACKNOWLEDGES_BEFORE_SYNC(
+            "replica/GivenGrants",
+            "following && settled ? parts.log().durableInRound() : 0",
+            "following ? parts.log().acceptedIndex() : 0"),
+    MESSAGES_OVERTAKE_A_PENDING_WRITE(
+            "internal/embedded/EffectRunner",
+            "waiting.addAll(effects.sendAfterSync());",
+            "send(effects.sendAfterSync());"),
     ACCEPTED_SENT_BEFORE_SYNC("effect/EffectsBuilder", "            ReplicationMessage.Accepted.class,\n", ""),
     PENDING_WRITE_COUNTS_AS_DURABLE("internal/embedded/ReplicaStepper", "new Input.Writing(", "new Input.Persisted("),
     BOOT_COUNTER_NOT_RAISED(
@@ -194,6 +211,8 @@ enum Mutation {
     OPERATOR_TOKENS_CONTINUE_AT_THE_BACKUP("internal/runtime/Restores", "return base;", "return lastIndex + 1;"),
 
     // files
+    SNAPSHOT_NAME_NOT_FORCED("storage/file/SnapshotDirectory", "layer.forceDirectory(directory);", ""),
+    RECOVERED_RECORD_NOT_FORCED("storage/file/Recovery", "file.force();", ""),
     RECORD_NOT_FORCED(
             "storage/file/SegmentWriter",
             "        file.write(ByteBuffer.wrap(record.bytes(), 0, length), position);\n        file.force();\n",
@@ -237,6 +256,39 @@ enum Mutation {
             "internal/runtime/PendingAppends", "if (byOther || pending.proposals > 1) {", "if (false) {"),
 
     // names and locks
+    SESSION_SLOW_LEADER_KEEPS_LEADING("replica/OwnLeadership", "        handOverIfSlow();\n", ""),
+    SESSION_STALLED_LEADER_KEEPS_LEADING("replica/OwnLeadership", "isStalledFor(HANDOVER_AFTER_STALL)", "false"),
+    SESSION_STALLED_NODE_RENEWS("internal/embedded/PeerSessions", "!stalled.getAsBoolean()", "true"),
+    SESSION_NEW_LEADER_EXPIRES_AT_ONCE("internal/embedded/SessionTimers", "first -> nowNanos", "first -> 0L"),
+    SESSION_CLOSED_WITHOUT_THE_LEADERS_TOKEN(
+            "internal/embedded/PeerSessions", "expiry.close(session, timers.token())", "expiry.close(session, 0)"),
+    SESSION_DRIFT_IGNORED("internal/embedded/PeerSessions", "settings.maxClockDrift()", "0"),
+    SESSION_REVIVED_BY_A_LATE_RENEWAL("coordination/SessionLease", "Lease current = held();", "Lease current = lease;"),
+    SESSION_LOCK_HELD_WITHOUT_A_LEASE(
+            "coordination/LockClaim", "session.held() != null && state == State.HELD", "state == State.HELD"),
+    SESSION_CLOSED_WITH_HELD_LOCKS("coordination/Coordinator", "locks.held() == 0 && ", ""),
+    SESSION_CLOSE_LEAVES_ITS_LOCKS(
+            "service/session/SessionTable", "locks.close(index, close.session(), close.wallMillis());", ""),
+    SESSION_CLOSE_IGNORES_KEEP_UNTIL(
+            "service/session/LockTable", "release(index, lock, wallMillis);", "release(index, lock, Long.MAX_VALUE);"),
+    SESSION_ABANDONED_REQUEST_KEEPS_THE_KEY("coordination/LockClaim", "            keepUntilMillis = 0;\n", ""),
+    SESSION_WAITERS_SERVED_OUT_OF_ORDER(
+            "service/session/LockTable", "waiters = new LinkedHashMap<>();", "waiters = new java.util.HashMap<>();"),
+    SESSION_RETRY_LOSES_ITS_PLACE(
+            "coordination/Locks",
+            "            call.claim.acquire(call);\n            return;\n",
+            "            call.claim.abandon();\n"),
+    SESSION_NAME_TOKENS_MISSING_AFTER_A_SNAPSHOT(
+            "service/session/NameTable", "tokens.restore(assignment.token());", ""),
+    SESSION_GRANT_IN_A_SNAPSHOT_NOT_NOTICED("coordination/Coordinator", "locks.allChanged();", ""),
+    SESSION_ONLY_THE_INNERMOST_TOKEN_FENCES(
+            "apply/FencedCommand",
+            "!sessions.isAssigned(bytes.getLong())",
+            "!sessions.isAssigned(bytes.getLong(HEADER_BYTES)) | bytes.getLong() < 0"),
+    SESSION_ENDED_BY_A_MISSED_RENEWAL(
+            "coordination/SessionKeeper",
+            "current != null && lease == null",
+            "current != null && (lease == null || lease.remainingNanos(attachment.host.now()) < durationNanos * 3 / 4)"),
     SESSION_EXPIRED_EARLY(
             "internal/embedded/SessionTimers", ">= session.durationNanos()", ">= session.durationNanos() / 10 * 8"),
     SESSION_RENEWAL_NOT_RECORDED("internal/embedded/PeerSessions", "timers.renewed(session, host.nanos());", ""),

@@ -65,7 +65,11 @@ public final class SessionSimulation {
             }
         }
         plan.addAll(drawn.plan());
-        return new Scenario(settings, plan);
+        return new Scenario(
+                random.nextBoolean()
+                        ? settings
+                        : settings.withSnapshots(5 + random.nextInt(10), settings.messageBytes()),
+                plan);
     }
 
     /** Runs seeds, fails at the first one with a violation, and returns how often a name or lock was granted. */
@@ -121,6 +125,12 @@ public final class SessionSimulation {
             public void start(OmniPaxosNode node) {
                 SimulatedApplication.super.start(node);
                 client.start(node);
+            }
+
+            @Override
+            public void stop(OmniPaxosNode node, Runnable handedOver) {
+                client.shuttingDown();
+                SimulatedApplication.super.stop(node, handedOver);
             }
 
             @Override

@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 record SingleFault(Simulation simulation, SessionWorkload workload, Random random) {
 
     void inject() {
-        int kind = random.nextInt(6);
-        if (kind > 2) {
+        int kind = random.nextInt(7);
+        if (kind > 3) {
             return;
         }
         // Messages that were delayed by earlier faults may still arrive.
@@ -41,6 +41,7 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
         switch (kind) {
             case 0 -> crash(victim, victim == leader);
             case 1 -> stallBriefly(members, leader);
+            case 2 -> slowDown(leader);
             default -> stallForGood(victim, leader);
         }
     }
@@ -72,6 +73,15 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
             simulation.run(timeouts(0.25));
             require(leader.isLeader(), "a short stall of disks costs the leader its lease");
         }
+    }
+
+    private void slowDown(SimulatedNode leader) {
+        perform(simulation, ActionKind.SLOW_DISK, leader.pid(), timeouts(2).toMillis() * 1000);
+        for (int step = 0; step < 60 && leader.isLeader(); step++) {
+            simulation.clients().put(leader);
+            simulation.run(timeouts(0.5));
+        }
+        require(!leader.isLeader(), "a leader whose disk stays slow does not yield");
     }
 
     private void stallForGood(SimulatedNode victim, SimulatedNode leader) {
