@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that nothing is sent, counted or applied that a power failure at this instant would lose. This finds a missing wait
@@ -101,8 +103,16 @@ final class Durability {
                     && (!answer.granted() || hasGranted(stored, answer.ballot()));
         } else if (message instanceof LearningMessage.Fetch fetch) {
             return fetch.nextIndex() - 1 <= stored.acceptedIndex();
+        } else if (message instanceof LearningMessage.IntroductionAnswer answer) {
+            return !answer.asked().equals(answer.known()) || knows(stored.membership(), answer.known());
         }
         return true;
+    }
+
+    private static boolean knows(@Nullable Membership membership, UUID storage) {
+        return membership != null
+                && (membership.identities().containsValue(storage)
+                        || membership.configuration().storages().containsValue(storage));
     }
 
     private static boolean hasPromised(DurableState stored, Ballot ballot) {

@@ -7,6 +7,8 @@ enum Mutation {
     PROMISE_SENT_BEFORE_SYNC("effect/EffectsBuilder", "            ReplicationMessage.Promise.class,\n", ""),
     FIRST_GRANT_SENT_BEFORE_SYNC(
             "effect/WriteBatch", " || largestGrantNanos != null || membership != null;", " || membership != null;"),
+    STORAGE_CONFIRMED_BEFORE_SYNC(
+            "effect/EffectsBuilder", "            LearningMessage.IntroductionAnswer.class,\n", ""),
     LEADER_COUNTS_ITSELF_BEFORE_SYNC(
             "replication/Leading",
             "accepted[position] = log.durableInRound();",
