@@ -73,7 +73,7 @@ final class Supervision {
         } else {
             fail(State.FAILED, nowNanos);
             LOGGER.error(
-                    "The leader-only {} has stopped after a failure; restarting it in {} s",
+                    "Restarting {} in {} s, because it stopped after a failure",
                     member.description(),
                     delay().toSeconds());
         }
@@ -87,7 +87,7 @@ final class Supervision {
         } else if (!running && state != State.STOPPED) {
             changeTo(State.STOPPED, nowNanos);
             LOGGER.warn(
-                    "The leader-only {} was stopped. It runs on no node until it is started or the leader changes",
+                    "Not restarting {}, which was stopped. It runs on no node until it is started or the leader changes",
                     member.description());
         }
     }
