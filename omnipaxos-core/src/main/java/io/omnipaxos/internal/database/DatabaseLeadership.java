@@ -81,7 +81,7 @@ final class DatabaseLeadership {
             } else if (valid && appliedIndex >= lease.fencingToken()) {
                 leading = lease.ballot();
                 admissions.publish(lease);
-                leadership.local().elected(new Tenure(lease.ballot(), lease.fencingToken()));
+                leadership.elected(new Tenure(lease.ballot(), lease.fencingToken()));
             }
         }
         reportLeader(

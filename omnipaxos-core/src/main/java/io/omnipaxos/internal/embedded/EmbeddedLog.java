@@ -416,9 +416,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         LOG.debug("node {} leads with token {} in ballot {}", settings.pid(), granted.fencingToken(), granted.ballot());
         runtime.features().raiseIfAgreed(true);
         sessions.tick();
-        if (!sessions.isStopping()) {
-            leadership.local().elected(new Tenure(granted.ballot(), granted.fencingToken()));
-        }
+        leadership.elected(new Tenure(granted.ballot(), granted.fencingToken()));
     }
 
     @Override

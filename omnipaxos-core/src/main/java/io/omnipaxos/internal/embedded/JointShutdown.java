@@ -27,7 +27,7 @@ final class JointShutdown {
     private final Map<Long, Heard> stoppingPeers = new TreeMap<>();
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
-    private volatile boolean begun;
+    private boolean begun;
     private long beganNanos;
     private boolean draining;
     private boolean stands;
@@ -68,10 +68,6 @@ final class JointShutdown {
         begun = true;
         beganNanos = nowNanos;
         return true;
-    }
-
-    boolean hasBegun() {
-        return begun;
     }
 
     /** Completes with the first tick at which no drain needs this node, or the time for it is over. */

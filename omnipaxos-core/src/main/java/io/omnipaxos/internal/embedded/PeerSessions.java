@@ -158,10 +158,6 @@ final class PeerSessions implements SessionLog {
         return drained;
     }
 
-    boolean isStopping() {
-        return shutdown.hasBegun();
-    }
-
     /** Thread-safe. */
     void close() {
         shutdown.close();

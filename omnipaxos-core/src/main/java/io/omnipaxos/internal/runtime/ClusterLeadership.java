@@ -8,6 +8,7 @@ import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeEvent;
 import io.omnipaxos.node.NodeSettings;
@@ -30,6 +31,7 @@ public final class ClusterLeadership implements Grantor {
     private final LocalLeadership local;
 
     private volatile @Nullable Started started;
+    private volatile boolean stopping;
     private volatile CompletableFuture<Void> namesReleased = CompletableFuture.completedFuture(null);
 
     /** Completes once there is a leader again after a handover. */
@@ -76,6 +78,18 @@ public final class ClusterLeadership implements Grantor {
     void start(Protocol protocol, LeadershipContext context) {
         started = new Started(protocol, context);
         local.start(context);
+    }
+
+    /** Marks later tenures as those of a node that shuts down, which leads only to keep the log available. Thread-safe. */
+    void beginShutdown() {
+        stopping = true;
+    }
+
+    /** Reports a tenure to the listeners, unless it admits no work because this node is shutting down. */
+    public void elected(Tenure tenure) {
+        if (!stopping) {
+            local.elected(tenure);
+        }
     }
 
     /** Makes the next handover wait for this node's names, which need a leader until they are released. Thread-safe. */

@@ -171,6 +171,7 @@ public final class NodeRuntime implements AppliedState.Results {
 
     /** Drains and releases all leaderships. Completes with whether the cluster's was given up. */
     public CompletableFuture<Boolean> handOver() {
+        leadership.beginShutdown();
         log.setCandidate(false);
         CompletableFuture<Void> names =
                 sessions.map(SessionService::handOver).orElseGet(() -> CompletableFuture.completedFuture(null));

@@ -43,6 +43,9 @@ public final class LocalLeadership implements Leadership {
     private @Nullable Handover handover;
     private Ballot firstAwaited = Ballot.NONE;
 
+    /** The last tenure that the listeners were told of. They see the end of no other. */
+    private @Nullable Tenure announced;
+
     /** The state that belongs to one start of the node. */
     private record Started(LeadershipContext context, HandoverRequests requests, MemoryRetry releaseFailure) {}
 
@@ -96,6 +99,7 @@ public final class LocalLeadership implements Leadership {
 
     /** Begins a tenure, whose lease has been published. Has no effect during a tenure. */
     public void elected(Tenure tenure) {
+        announced = tenure;
         listeners.elected(started().context().callbacks(), tenure);
     }
 
@@ -186,12 +190,15 @@ public final class LocalLeadership implements Leadership {
                 log.interruptedOnLoss(context, interrupted);
             }
         }
-        unused = context.bounded(drained(tenure.ballot()), context.settings().drainTimeout(), () -> {})
-                .thenRun(() -> {
-                    if (current.equals(started)) {
-                        listeners.call(context.callbacks(), "ended", listener -> listener.ended(tenure));
-                    }
-                });
+        if (tenure.equals(announced)) {
+            unused = context.bounded(
+                            drained(tenure.ballot()), context.settings().drainTimeout(), () -> {})
+                    .thenRun(() -> {
+                        if (current.equals(started)) {
+                            listeners.call(context.callbacks(), "ended", listener -> listener.ended(tenure));
+                        }
+                    });
+        }
         endHandover(current);
     }
 
