@@ -54,6 +54,8 @@ class EffectsBuilderTest {
         WAITS.put(LearningMessage.Fetch.class, true);
         WAITS.put(LearningMessage.Announcement.class, false);
         WAITS.put(LearningMessage.SessionRenewal.class, false);
+        WAITS.put(LearningMessage.SessionAges.class, false);
+        WAITS.put(LearningMessage.Stopping.class, false);
         WAITS.put(LearningMessage.Decided.class, false);
         WAITS.put(LearningMessage.SnapshotPiece.class, false);
         WAITS.put(LearningMessage.Acquaintances.class, false);

@@ -90,6 +90,7 @@ class NodeLeadershipsTest {
             first.stand();
             await(leadership::isLeader);
             second.stand();
+            await(() -> first.status().peers().size() == 1);
             return leadership;
         }
 
