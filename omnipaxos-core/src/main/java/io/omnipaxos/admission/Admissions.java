@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -187,6 +188,11 @@ public final class Admissions {
         }
     }
 
+    /** Closes the admissions of the work that is bound to certain threads. */
+    public void closeWorkOn(Predicate<@Nullable Thread> threads) {
+        running.stream().filter(work -> threads.test(work.thread())).forEach(Running::close);
+    }
+
     /** What is running now, in words. */
     public List<String> runningWork() {
         long now = clock.nanos();
@@ -277,6 +283,10 @@ public final class Admissions {
             over = true;
             running.remove(this);
             completeDrained();
+        }
+
+        private synchronized @Nullable Thread thread() {
+            return thread;
         }
 
         private synchronized void occupy(Thread occupant) {

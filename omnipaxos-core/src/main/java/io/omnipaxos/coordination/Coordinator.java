@@ -227,7 +227,7 @@ public final class Coordinator implements SessionService {
             stopThreads = ended.close(last);
         }
         stopThreads.run();
-        if (graceful) {
+        if (graceful && !names.callbackWaitsForShutdown()) {
             ended.awaitCallbacks();
         }
         return idle;

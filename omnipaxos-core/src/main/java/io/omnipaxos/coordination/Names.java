@@ -436,6 +436,11 @@ final class Names implements Leaderships {
         }
     }
 
+    /** Thread-safe. */
+    boolean callbackWaitsForShutdown() {
+        return declared.values().stream().anyMatch(leadership -> leadership.local.callbackWaitsForShutdown());
+    }
+
     /** Completes once all listener calls so far have returned. */
     CompletableFuture<Void> callbacksReturned() {
         return CompletableFuture.allOf(declared.values().stream()

@@ -207,7 +207,11 @@ public final class NodeRuntime implements AppliedState.Results {
         threads.stop(threads.apply(), NodeThreads.END_TIMEOUT, true);
         log.close();
         threads.answers().shutdown();
-        threads.stop(threads.callbacks(), settings.revokeTimeout(), true);
+        if (leadership.local().callbackWaitsForShutdown()) {
+            threads.callbacks().shutdown();
+        } else {
+            threads.stop(threads.callbacks(), settings.revokeTimeout(), true);
+        }
     }
 
     private void endCalls(String reason) {

@@ -39,6 +39,13 @@ final class LeadershipLog {
         logger.error("{}: leadership is given up anyway", message);
     }
 
+    void callbackEndsApplication() {
+        logger.info(
+                "{}",
+                named(
+                        "a callback is shutting the application down, so the handover does not wait for the revoked callbacks behind it"));
+    }
+
     void workIsLate(LeadershipContext context, List<String> interrupted) {
         String message = named(
                 "leader-only work did not end within " + text(context.settings().drainTimeout()));

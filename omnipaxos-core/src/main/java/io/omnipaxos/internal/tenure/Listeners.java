@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.tenure;
 
+import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.Tenure;
@@ -19,6 +20,9 @@ final class Listeners {
     private final LeadershipLog log;
     private final List<Entry> entries = new CopyOnWriteArrayList<>();
     private @Nullable Tenure elected;
+
+    /** The thread that is inside a listener. */
+    private volatile @Nullable Thread calling;
 
     Listeners(LeadershipLog log) {
         this.log = log;
@@ -61,6 +65,16 @@ final class Listeners {
         return returned;
     }
 
+    /** Returns whether a listener has started the shutdown, so that it and all later calls wait for its end. Thread-safe. */
+    boolean waitForShutdown() {
+        return ShutdownThreads.waitsForShutdown(calling);
+    }
+
+    /** Returns whether the calling thread is inside a listener. Thread-safe. */
+    boolean isCallingThread() {
+        return Thread.currentThread().equals(calling);
+    }
+
     /** Thread-safe. */
     void call(Executor executor, String event, Consumer<LeadershipListener> call) {
         if (!entries.isEmpty()) {
@@ -79,12 +93,15 @@ final class Listeners {
         }
 
         void invoke(String event, Consumer<LeadershipListener> call) {
+            calling = Thread.currentThread();
             try {
                 if (!removed) {
                     call.accept(listener);
                 }
             } catch (Throwable failure) {
                 log.listenerFailed(event, failure);
+            } finally {
+                calling = null;
             }
         }
 

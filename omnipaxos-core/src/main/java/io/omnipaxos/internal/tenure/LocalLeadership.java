@@ -5,6 +5,7 @@ import io.omnipaxos.admission.LeaseClock;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
+import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
@@ -127,10 +128,14 @@ public final class LocalLeadership implements Leadership {
         context.observer().handover(successor, log.named(reason), begun.over);
         context.events().accept(NodeEvent.Kind.HANDOVER, log.named("a handover begins: " + reason));
         admissions.stopFor(ballot);
-        CompletableFuture<Void> returned = context.bounded(
-                listeners.revoked(context.callbacks(), reason),
-                context.settings().revokeTimeout(),
-                () -> {
+        admissions.closeWorkOn(ShutdownThreads::waitsForShutdown);
+        CompletableFuture<Void> revoked = listeners.revoked(context.callbacks(), reason);
+        if (listeners.waitForShutdown()) {
+            log.callbackEndsApplication();
+            revoked.complete(null);
+        }
+        CompletableFuture<Void> returned =
+                context.bounded(revoked, context.settings().revokeTimeout(), () -> {
                     begun.late = true;
                     log.callbackIsLate(context);
                 });
@@ -226,6 +231,11 @@ public final class LocalLeadership implements Leadership {
     public void stop(String reason) {
         abort(reason);
         started = null;
+    }
+
+    /** Returns whether a callback waits for the calling thread's shutdown, which therefore must not wait for it. Thread-safe. */
+    public boolean callbackWaitsForShutdown() {
+        return listeners.isCallingThread() || listeners.waitForShutdown();
     }
 
     /** Stops waiting for the work of tenures before this ballot. */
