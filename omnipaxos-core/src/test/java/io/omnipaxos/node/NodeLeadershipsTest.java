@@ -67,7 +67,7 @@ class NodeLeadershipsTest {
         private final InMemoryNetwork network = new InMemoryNetwork();
         private final MemoryTables tables = new MemoryTables();
         private final List<OmniPaxosNode> nodes = new ArrayList<>();
-        private final JumpingHost firstHost = new JumpingHost();
+        private final SlowHost firstHost = new SlowHost();
         private volatile boolean disconnected;
 
         OnNodes(boolean database, boolean named) {
@@ -81,7 +81,7 @@ class NodeLeadershipsTest {
             Coordinator secondNames = new Coordinator(WITHOUT_REBALANCING);
             LeadershipListener listener = named ? LeadershipListener.NONE : options.listener();
             OmniPaxosNode first = start(1, options, listener, List.of(options.observer()), firstHost, firstNames);
-            OmniPaxosNode second = start(2, options, LeadershipListener.NONE, List.of(), Host.machine(), secondNames);
+            OmniPaxosNode second = start(2, options, LeadershipListener.NONE, List.of(), new SlowHost(), secondNames);
             if (named) {
                 firstNames.leaderships().addListener(NAME, options.listener());
                 secondNames.leaderships().get(NAME);
@@ -103,8 +103,8 @@ class NodeLeadershipsTest {
                 Coordinator coordinator) {
             NodeSettings settings =
                     NodeSettings.defaults("test", pid, ClusterConfiguration.majority(1, List.of(1L, 2L))).toBuilder()
-                            .ticks(Duration.ofMillis(20), 200, 5)
-                            .lease(Duration.ofSeconds(4), 0.01)
+                            .ticks(Duration.ofMillis(10), 50, 5)
+                            .lease(Duration.ofMillis(500), 0.01)
                             .drainTimeout(options.drainTimeout())
                             .revokeTimeout(options.revokeTimeout())
                             .interruptsOnLoss(options.interruptsOnLoss())
@@ -150,8 +150,13 @@ class NodeLeadershipsTest {
         }
     }
 
-    /** A machine whose clock can be made to jump at each reading, so that no lease holds, however late it was renewed. */
-    private static final class JumpingHost implements Host {
+    /**
+     * A machine with a slow clock, so that elections are quick and a pause costs no lease. The clock can be made to jump at each
+     * reading, after which no lease holds, however late it was renewed.
+     */
+    private static final class SlowHost implements Host {
+
+        private static final int SLOWDOWN = 10;
 
         private final Host machine = Host.machine();
         private final AtomicLong offset = new AtomicLong();
@@ -159,9 +164,8 @@ class NodeLeadershipsTest {
 
         @Override
         public ClockReading now() {
-            ClockReading now = machine.now();
-            return new ClockReading(
-                    now.nanos() + offset.addAndGet(jumping ? TimeUnit.MINUTES.toNanos(1) : 0), now.wallMillis());
+            long nanos = machine.nanos() / SLOWDOWN + offset.addAndGet(jumping ? TimeUnit.MINUTES.toNanos(1) : 0);
+            return new ClockReading(nanos, TimeUnit.NANOSECONDS.toMillis(nanos));
         }
 
         @Override
