@@ -68,6 +68,7 @@ public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, Be
         }
         LifecycleGroup group = lifecycles.get().group(annotation.name(), describe(beanName));
         groups.put(beanName, group);
+        lifecycles.get().contextStarts().excludeBean(beanName);
         ListenerContainers.protect(describe(beanName), component, group)
                 .ifPresent(member -> containers.put(beanName, member));
         return bean;

@@ -34,13 +34,23 @@ public final class LeaderLifecycles
     /** Ends the subscription of each group. Guarded by itself. */
     private final Map<String, Runnable> subscriptions = new HashMap<>();
 
+    private final ContextStarts contextStarts;
+
     private volatile boolean running;
+
+    /** The context has begun to stop components, which it does in their own phases. */
+    private volatile boolean contextStopping;
 
     public LeaderLifecycles(
             ConfigurableListableBeanFactory beanFactory, Supplier<Leadership> unnamed, Supplier<Leaderships> named) {
         this.beanFactory = beanFactory;
         this.leaderships = new LeadershipResolver(unnamed, named);
         this.names = new LeadershipNames(beanFactory);
+        this.contextStarts = new ContextStarts(beanFactory, () -> contextStopping = true);
+    }
+
+    ContextStarts contextStarts() {
+        return contextStarts;
     }
 
     /** Returns the group of a leadership, whose name may contain placeholders. */
@@ -59,10 +69,12 @@ public final class LeaderLifecycles
     }
 
     private LifecycleGroup createGroup(String name) {
-        return new LifecycleGroup(SingletonSupplier.of(() -> leaderships.get(name)), this::isRunning, executor);
+        return new LifecycleGroup(
+                SingletonSupplier.of(() -> leaderships.get(name)), () -> running && !contextStopping, executor);
     }
 
     private void subscribe(String name, LifecycleGroup group) {
+        contextStarts.install();
         // Resolved here, so that no consumer thread looks up a bean.
         Leadership unused = group.leadership();
         synchronized (subscriptions) {
@@ -81,6 +93,7 @@ public final class LeaderLifecycles
 
     @Override
     public void start() {
+        contextStopping = false;
         running = true;
         groups.forEach(this::subscribe);
         groups.values().forEach(LifecycleGroup::reconcile);
@@ -103,7 +116,7 @@ public final class LeaderLifecycles
         return Integer.MAX_VALUE - 1;
     }
 
-    /** An explicit start or a restart of the context also starts the containers that do not start automatically. */
+    /** Undoes the starts that {@link ContextStarts} cannot prevent. */
     @Override
     public void onApplicationEvent(ContextStartedEvent event) {
         groups.values().forEach(LifecycleGroup::stopIfFollower);

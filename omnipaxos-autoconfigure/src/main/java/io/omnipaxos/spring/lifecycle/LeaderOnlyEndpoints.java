@@ -87,7 +87,8 @@ public final class LeaderOnlyEndpoints {
         factory.addAdvice((MethodInterceptor) creation -> {
             Object created = creation.proceed();
             if (created instanceof SmartLifecycle container) {
-                afterRegistration.add(bind(description, container, name));
+                afterRegistration.add(
+                        bind(description, Objects.requireNonNull(registration.getThis()), container, name));
             }
             return created;
         });
@@ -102,7 +103,7 @@ public final class LeaderOnlyEndpoints {
     }
 
     /** Prepares a container that is not initialized yet, and returns the step that follows its initialization. */
-    private Runnable bind(String description, SmartLifecycle container, String name) {
+    private Runnable bind(String description, Object registry, SmartLifecycle container, String name) {
         if (!container.isAutoStartup()) {
             // The application starts and stops this container itself.
             return () -> {};
@@ -110,6 +111,7 @@ public final class LeaderOnlyEndpoints {
         if (!AutoStartup.disable(container)) {
             LOGGER.warn("Automatic startup of {} cannot be disabled; followers may receive messages", description);
         }
+        lifecycles.contextStarts().excludeContainer(registry, container);
         LifecycleGroup group = lifecycles.group(name, description);
         Member member = ListenerContainers.protect(description, container, group)
                 .orElseGet(() -> Member.of(description, container));

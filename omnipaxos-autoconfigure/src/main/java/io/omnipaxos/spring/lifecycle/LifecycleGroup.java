@@ -65,7 +65,9 @@ final class LifecycleGroup implements LeadershipListener {
     }
 
     void add(Member member) {
-        members.add(new Supervision(member, () -> stop(member).join()));
+        // A member that ends because the context stops is neither reported nor restarted.
+        members.add(new Supervision(
+                member.endsOnlyIf(this::shouldRun), () -> stop(member).join()));
         if (shouldRun()) {
             // The caller may hold a lock of the bean factory, which a starting component could need.
             executor.execute(this::reconcile);

@@ -27,6 +27,17 @@ record Member(
         return new Member(description, phase, start, stop, running, condition);
     }
 
+    /** Returns a member whose end is noticed only if the condition still holds afterwards. */
+    Member endsOnlyIf(BooleanSupplier condition) {
+        return new Member(
+                description,
+                phase,
+                start,
+                stop,
+                () -> running.getAsBoolean() || !condition.getAsBoolean(),
+                () -> failed.getAsBoolean() && condition.getAsBoolean());
+    }
+
     Member beforeStart(Runnable action) {
         Runnable both = () -> {
             action.run();

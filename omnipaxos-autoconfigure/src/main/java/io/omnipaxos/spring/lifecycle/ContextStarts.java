@@ -1,0 +1,98 @@
+package io.omnipaxos.spring.lifecycle;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.NativeDetector;
+
+/**
+ * Keeps the context from starting leader-only components. An explicit start ignores {@code autoStartup}, and the start methods
+ * of most components are final, so a proxy cannot replace the bean. Instead, the context's lifecycle processor gets a view of
+ * the bean factory in which these beans have stand-ins. The processor keeps its class and its settings.
+ */
+final class ContextStarts {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ContextStarts.class);
+
+    private final ConfigurableListableBeanFactory beanFactory;
+    private final Runnable beforeStop;
+    private final Set<String> beanNames = ConcurrentHashMap.newKeySet();
+    private final Map<Object, ContainerRegistry> registries = new ConcurrentHashMap<>();
+
+    private volatile boolean installed;
+
+    /** @param beforeStop called before the context stops a leader-only component */
+    ContextStarts(ConfigurableListableBeanFactory beanFactory, Runnable beforeStop) {
+        this.beanFactory = beanFactory;
+        this.beforeStop = beforeStop;
+    }
+
+    void excludeBean(String beanName) {
+        beanNames.add(beanName);
+    }
+
+    void excludeContainer(Object registry, SmartLifecycle container) {
+        if (registry instanceof SmartLifecycle lifecycle) {
+            registries
+                    .computeIfAbsent(registry, key -> new ContainerRegistry(lifecycle))
+                    .exclude(container);
+        }
+    }
+
+    /** Takes effect from the next start or stop. Has none with another kind of processor, or in a native image. */
+    void install() {
+        if (!installed
+                && !NativeDetector.inNativeImage()
+                && beanFactory.getSingleton(AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME)
+                        instanceof DefaultLifecycleProcessor processor) {
+            installed = true;
+            try {
+                processor.setBeanFactory(proxy(ConfigurableListableBeanFactory.class, beanFactory, this::lookUp));
+            } catch (ClassCastException refused) {
+                LOGGER.debug("The lifecycle processor requires a specific class of bean factory", refused);
+            }
+        }
+    }
+
+    private @Nullable Object lookUp(MethodInvocation call) throws Throwable {
+        Object result = call.proceed();
+        if (!call.getMethod().getName().equals("getBean") || !(result instanceof SmartLifecycle bean)) {
+            return result;
+        }
+        if (call.getArguments()[0] instanceof String name && beanNames.contains(name)) {
+            return standIn(bean, () -> {});
+        }
+        ContainerRegistry registry = registries.get(bean);
+        return registry == null ? bean : standIn(bean, registry::startOthers);
+    }
+
+    private SmartLifecycle standIn(SmartLifecycle bean, Runnable start) {
+        return proxy(SmartLifecycle.class, bean, call -> {
+            String method = call.getMethod().getName();
+            if (method.equals("start")) {
+                start.run();
+                return null;
+            }
+            if (method.equals("stop")) {
+                beforeStop.run();
+            }
+            return call.proceed();
+        });
+    }
+
+    private <T> T proxy(Class<T> type, T target, MethodInterceptor interceptor) {
+        ProxyFactory proxy = new ProxyFactory(type, interceptor);
+        proxy.setTarget(target);
+        return type.cast(proxy.getProxy(beanFactory.getBeanClassLoader()));
+    }
+}
