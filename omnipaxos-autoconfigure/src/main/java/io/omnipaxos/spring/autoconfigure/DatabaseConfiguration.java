@@ -125,7 +125,7 @@ class DatabaseConfiguration {
                 .ifPresent(fault -> {
                     throw new OmniPaxosStartupException(List.of(fault));
                 });
-        ShutdownBudget.warn(omniPaxosNodeSettings, environment);
+        ShutdownBudget.warn(omniPaxosNodeSettings, context);
         IgnoredProperties.warn(environment, "database", EMBEDDED_ONLY);
         boolean hasDefaultClusterId = PropertyBinder.of(environment)
                 .bind("omnipaxos.cluster-id", String.class)

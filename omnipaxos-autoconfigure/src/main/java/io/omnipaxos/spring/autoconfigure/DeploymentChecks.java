@@ -65,7 +65,7 @@ final class DeploymentChecks {
         }
         IgnoredProperties.warn(context.getEnvironment(), "embedded", List.of("database"));
         MemberChecks.warn(settings.pid(), settings.members().keySet());
-        ShutdownBudget.warn(node, context.getEnvironment());
+        ShutdownBudget.warn(node, context);
         if (isUnconfirmed) {
             misplaced.warnAboutSingleNode();
             SingleNodeChecks.warn(settings.pid(), settings.hasOnlyEmptyPeers(), context.getEnvironment());

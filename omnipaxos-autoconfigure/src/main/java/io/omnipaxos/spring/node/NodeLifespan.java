@@ -10,8 +10,10 @@ import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.OmniPaxosNode;
+import io.omnipaxos.spring.binding.PropertyText;
 import io.omnipaxos.statemachine.StateMachine;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,6 +46,9 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     /** For the other nodes to start, where they can reach this one. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Lets a job unlock that the context has interrupted only after the shutdown timeout. */
+    private static final Duration LEAST_LOCK_WAIT = Duration.ofSeconds(3);
+
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final ConfigurableApplicationContext context;
@@ -59,6 +64,9 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
 
     /** The thread that starts or stops the context. A failed call fails its phase, so it waits longer than others. */
     private volatile Thread lifecycleThread = Thread.currentThread();
+
+    /** When the context began to stop or close, by {@link System#nanoTime}. */
+    private volatile @Nullable Long shutdownBegan;
 
     private volatile boolean running;
     private volatile boolean refreshed;
@@ -80,7 +88,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
      * The configuration of the node, as far as it matters here.
      *
      * @param participates whether the node may lead at all
-     * @param shutdownTimeout how long the end of the node waits for locks to be released
+     * @param shutdownTimeout how long the node waits for locks to be released, from the start of the shutdown
      */
     public record Settings(boolean participates, Duration shutdownTimeout) {}
 
@@ -260,6 +268,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         demand = new NodeDemand(this::present);
         // First, because the node's parts may use it while it starts.
         stage = Stage.STARTING;
+        shutdownBegan = null;
         try {
             own.node().start();
         } catch (RuntimeException | Error failure) {
@@ -284,6 +293,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
             lastResort.end();
             lifecycleThread = Thread.currentThread();
             demand = new NodeDemand(this::present);
+            shutdownBegan = System.nanoTime();
             stage = Stage.HANDING_OVER;
         }
     }
@@ -318,8 +328,12 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         if (held == 0) {
             return;
         }
-        LOG.info("Waiting for {} locks to be released before the node stops", held);
-        long deadline = System.nanoTime() + settings.shutdownTimeout().toNanos();
+        Duration wait = lockWait();
+        LOG.info(
+                "Waiting for {} locks to be released before the node stops, for at most {}",
+                held,
+                PropertyText.of(wait));
+        long deadline = System.nanoTime() + wait.toNanos();
         try {
             while (held > 0 && System.nanoTime() - deadline < 0) {
                 Thread.sleep(PAUSE.toMillis());
@@ -330,10 +344,22 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
         if (held > 0) {
             LOG.warn(
-                    "The node stops although {} locks are still held. They stay taken until its session expires. Release"
-                            + " them, or raise spring.lifecycle.timeout-per-shutdown-phase",
+                    "The node stops although {} locks are still held. They stay taken until its session expires, or"
+                            + " with ShedLock until lockAtMostFor has passed. Release them, or raise"
+                            + " spring.lifecycle.timeout-per-shutdown-phase",
                     held);
         }
+    }
+
+    /** The holders of locks have had the time of the earlier phases, in which the context may have waited for them. */
+    private Duration lockWait() {
+        Duration timeout = settings.shutdownTimeout();
+        Long began = shutdownBegan;
+        if (began == null || timeout.compareTo(LEAST_LOCK_WAIT) <= 0) {
+            return timeout;
+        }
+        Duration left = timeout.minusNanos(System.nanoTime() - began).truncatedTo(ChronoUnit.MILLIS);
+        return left.compareTo(LEAST_LOCK_WAIT) > 0 ? left : LEAST_LOCK_WAIT;
     }
 
     // the context

@@ -6,10 +6,6 @@ import io.omnipaxos.lock.LockException;
 import io.omnipaxos.spring.node.NodeStart;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -21,17 +17,14 @@ import org.springframework.context.SmartLifecycle;
  * A ShedLock provider that stores its locks in the replicated log, under the key {@code shedlock:<name>}.
  *
  * <p>ShedLock's jobs are not fenced and continue when their node loses its session. So a lock that is not unlocked stays taken
- * for all of {@code lockAtMostFor}, as with other providers. As a bean, the provider delays the shutdown of the context until the running
- * jobs have unlocked, within the timeout of a shutdown phase.
+ * for all of {@code lockAtMostFor}, as with other providers. At shutdown, the node waits for running jobs to unlock;
+ * the lifecycle methods of this class have no effect on locks.
  */
 public final class OmniPaxosLockProvider implements ExtensibleLockProvider, SmartLifecycle {
 
     private static final String KEY_PREFIX = "shedlock:";
 
     private final FencedLocks locks;
-
-    /** The locks of running jobs, and some that have expired. */
-    private final Set<FencedLock> held = ConcurrentHashMap.newKeySet();
 
     private volatile boolean running;
 
@@ -61,8 +54,6 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
 
     private SimpleLock hold(FencedLock lock, LockConfiguration configuration) {
         lock.releaseAfter(remaining(configuration));
-        held.removeIf(other -> !other.isHeld());
-        held.add(lock);
         return new HeldLock(lock, configuration);
     }
 
@@ -84,15 +75,7 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
     @Override
     public void stop(Runnable callback) {
         stop();
-        runWhenUnlocked(callback);
-    }
-
-    private void runWhenUnlocked(Runnable callback) {
-        if (held.stream().noneMatch(FencedLock::isHeld)) {
-            callback.run();
-        } else {
-            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS).execute(() -> runWhenUnlocked(callback));
-        }
+        callback.run();
     }
 
     @Override
@@ -100,7 +83,6 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
         return running;
     }
 
-    /** Stops after the web server, so that running jobs keep the beans of all lower phases. */
     @Override
     public int getPhase() {
         return NodeStart.PHASE + 1;
@@ -120,7 +102,6 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
             // Has no effect if the lock has expired, so the next holder is not disturbed.
             lock.keepUntil(lockConfiguration.getLockAtLeastUntil()).join();
             lock.close();
-            held.remove(lock);
         }
 
         @Override

@@ -1,16 +1,26 @@
 package io.omnipaxos.spring.validation;
 
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;
+import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.binding.PropertyBinder;
 import io.omnipaxos.spring.binding.PropertyText;
+import io.omnipaxos.spring.guard.OwnAnnotations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -29,6 +39,8 @@ public final class ShutdownBudget {
     private static final List<String> TERMINATION_PERIODS = List.of(
             "spring.task.scheduling.shutdown.await-termination-period",
             "spring.task.execution.shutdown.await-termination-period");
+
+    private static final String OWN_BEANS = "omniPaxos";
 
     private ShutdownBudget() {}
 
@@ -73,8 +85,9 @@ public final class ShutdownBudget {
                         "Lower the two, or set " + PHASE_TIMEOUT + " to at least " + (needed.toSeconds() + 1) + "s."));
     }
 
-    /** Warns if the application gives its other jobs more time to finish than leader-only work gets. */
-    public static void warn(NodeSettings node, Environment environment) {
+    /** Warns, once the beans are known, if the application gives its other jobs more time than its leader-only work. */
+    public static void warn(NodeSettings node, ApplicationContext context) {
+        Environment environment = context.getEnvironment();
         Binder binder = PropertyBinder.of(environment);
         List<String> longer = new ArrayList<>(TERMINATION_PERIODS);
         longer.removeIf(
@@ -94,14 +107,36 @@ public final class ShutdownBudget {
                 longer.add(QUARTZ_WAITS);
             }
         }
-        if (!longer.isEmpty()) {
-            LOG.warn(
-                    "At shutdown, leader-only work is interrupted after {} ({}), although other jobs get more time ({})."
-                            + " Set the drain timeout to the time that leader-only work needs; the next leader waits for it",
-                    DRAIN_TIMEOUT,
-                    PropertyText.of(node.drainTimeout()),
-                    String.join(", ", longer));
+        if (!longer.isEmpty() && context instanceof ConfigurableApplicationContext own) {
+            own.addApplicationListener(event -> {
+                if (event instanceof ContextRefreshedEvent
+                        && event.getSource() == own
+                        && hasLeaderOnlyWork(own.getBeanFactory())) {
+                    warnAboutInterruption(node, longer);
+                }
+            });
         }
+    }
+
+    /** Looks for annotated beans, and for beans of the application that use a leadership directly. */
+    private static boolean hasLeaderOnlyWork(ConfigurableListableBeanFactory beans) {
+        Stream<String> users = Stream.of(Leadership.class, Leaderships.class)
+                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
+                .flatMap(name -> Stream.of(beans.getDependentBeans(name)));
+        return users.anyMatch(name -> !name.startsWith(OWN_BEANS))
+                || Stream.of(beans.getBeanNamesForType(Object.class, true, false))
+                        .filter(name -> !name.startsWith(OWN_BEANS))
+                        .anyMatch(name -> OwnAnnotations.mayBeOn(AutoProxyUtils.determineTargetClass(beans, name))
+                                || beans.findAnnotationOnBean(name, LeaderLifecycle.class, false) != null);
+    }
+
+    private static void warnAboutInterruption(NodeSettings node, List<String> longer) {
+        LOG.warn(
+                "At shutdown, leader-only work is interrupted after {} ({}), although other jobs get more time ({})."
+                        + " Set the drain timeout to the time that leader-only work needs; the next leader waits for it",
+                DRAIN_TIMEOUT,
+                PropertyText.of(node.drainTimeout()),
+                String.join(", ", longer));
     }
 
     private static Duration needed(NodeSettings node, Duration takeover) {

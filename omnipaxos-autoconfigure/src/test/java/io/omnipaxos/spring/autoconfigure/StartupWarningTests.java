@@ -2,6 +2,8 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import java.nio.file.Path;
@@ -46,14 +48,36 @@ class StartupWarningTests {
     void startsAndWarns(String property, String warning, CapturedOutput output) {
         contextRunner
                 .withPropertyValues(property)
+                .withBean(Work.class)
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output.getAll().lines()).anyMatch(line -> line.contains("WARN") && line.contains(warning));
     }
 
     @Test
+    void warnsAboutInterruptionsOnlyIfThereIsLeaderOnlyWork(CapturedOutput output) {
+        ApplicationContextRunner patient =
+                contextRunner.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=90s");
+
+        patient.run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).doesNotContain("is interrupted after");
+
+        patient.withBean(DirectUser.class).run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).contains("is interrupted after");
+    }
+
+    static class Work {
+
+        @LeaderOnly
+        public void run() {}
+    }
+
+    record DirectUser(Leadership leadership) {}
+
+    @Test
     void doesNotWarnAboutDeliberateValues(CapturedOutput output) {
         contextRunner
+                .withBean(Work.class)
                 .withPropertyValues(
                         "omnipaxos.handover.drain-timeout=15s",
                         "omnipaxos.callback.revoke-timeout=0",

@@ -42,6 +42,7 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.SpringProperties;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
@@ -184,6 +185,31 @@ class NodeLifespanTests {
         assertThat(output).contains("1 locks are still held");
         assertThat(lock.isHeld()).isFalse();
         assertThat(locks().tryLock("held")).isEmpty();
+    }
+
+    @Test
+    void countsItsWaitForLocksFromTheStartOfTheClose(CapturedOutput output) {
+        DefaultLifecycleProcessor processor = new DefaultLifecycleProcessor();
+        processor.setTimeoutPerShutdownPhase(200);
+        context.registerBean("lifecycleProcessor", DefaultLifecycleProcessor.class, () -> processor);
+        context.registerBean(OmniPaxosLockProvider.class, () -> new OmniPaxosLockProvider(locks()));
+        context.registerBean(Phase.class, () -> new Phase("scheduler", 0) {
+            @Override
+            public void stop(Runnable callback) {
+                // Never finishes, like a scheduler with a running job.
+            }
+        });
+        refresh("database", "spring.lifecycle.timeout-per-shutdown-phase=3100ms");
+        var lock = context.getBean(OmniPaxosLockProvider.class)
+                .lock(new LockConfiguration(Instant.now(), "long", Duration.ofHours(1), Duration.ZERO))
+                .orElseThrow();
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+        await().atMost(Duration.ofMinutes(1)).until(() -> output.getAll().contains("Waiting for 1 locks"));
+        lock.unlock();
+        closed.join();
+
+        assertThat(output).contains("for at most 3s").doesNotContain("[omniPaxosLockProvider]");
     }
 
     @Test
