@@ -92,7 +92,41 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
 
     /** The node as it is now, empty before its first start. */
     public Optional<NodeStatus> status() {
-        return Optional.ofNullable(present).map(OmniPaxosNode::status);
+        return Optional.ofNullable(present)
+                .map(OmniPaxosNode::status)
+                .map(status -> status.isLeader() && isStarting() ? withoutLeadership(status) : status);
+    }
+
+    /** The status of a node that leads the log but admits no work. It names the same leader as its peers. */
+    private static NodeStatus withoutLeadership(NodeStatus status) {
+        return new NodeStatus(
+                status.pid(),
+                status.clusterId(),
+                status.state(),
+                status.failure(),
+                NodeStatus.Role.FOLLOWER,
+                status.phase(),
+                false,
+                status.leader(),
+                status.promise(),
+                null,
+                null,
+                status.leaderless(),
+                status.everLed(),
+                status.election(),
+                status.configuration(),
+                status.withoutVote(),
+                status.acceptedIndex(),
+                status.decidedIndex(),
+                status.compactedIndex(),
+                status.snapshots(),
+                status.messages(),
+                status.peers(),
+                status.changeCount(),
+                status.changes(),
+                status.events(),
+                status.features(),
+                status.cluster());
     }
 
     /** See {@link OmniPaxosNode#isInSync}. */

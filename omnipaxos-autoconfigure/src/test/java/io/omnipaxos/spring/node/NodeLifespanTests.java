@@ -92,6 +92,9 @@ class NodeLifespanTests {
                                     .isPresent());
                             assertThat(node().leadership().isLeader()).isFalse();
                             assertThat(node().leadership().leader()).isEmpty();
+                            NodeStatus status = node().status().orElseThrow();
+                            assertThat(status.isLeader()).isFalse();
+                            assertThat(status.fencingToken()).isNull();
                         },
                         () -> {}));
 
@@ -100,6 +103,7 @@ class NodeLifespanTests {
         await().until(() -> events.contains("changed"));
         assertThat(events).containsExactly("init", "elected", "changed");
         assertThat(context.getBean(Leadership.class).isLeader()).isTrue();
+        assertThat(node().status().orElseThrow().isLeader()).isTrue();
     }
 
     @ParameterizedTest
