@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.node;
 
 import io.omnipaxos.node.AppendException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +25,11 @@ public final class NodeParts {
     /** Lazy beans, which a destroy method may be the first to ask for. The context creates no beans at that time. */
     private static final List<String> ENTRY_POINTS = List.of("omniPaxosFencedLocks", "omniPaxosReplicatedMaps");
 
+    /** For a part that another thread is creating. */
+    private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
     private final ConfigurableListableBeanFactory beans;
     private final List<Class<?>> types;
 
@@ -43,7 +49,7 @@ public final class NodeParts {
      */
     public void create() {
         for (String name : namesOf(types)) {
-            if (beans.isCurrentlyInCreation(name)) {
+            if (!awaitCreation(name)) {
                 throw cycle(name, null);
             }
             try {
@@ -56,6 +62,19 @@ public final class NodeParts {
             }
             beans.registerDependentBean(name, END);
         }
+    }
+
+    /** Returns false if the bean remains in creation. Spring does not tell whether it waits for the calling thread. */
+    private boolean awaitCreation(String name) {
+        long deadline = System.nanoTime() + CREATION_TIMEOUT.toNanos();
+        try {
+            while (beans.isCurrentlyInCreation(name) && System.nanoTime() - deadline < 0) {
+                Thread.sleep(PAUSE.toMillis());
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return !beans.isCurrentlyInCreation(name);
     }
 
     private static AppendException cycle(String name, @Nullable Throwable cause) {

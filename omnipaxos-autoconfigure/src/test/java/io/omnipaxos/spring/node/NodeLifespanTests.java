@@ -241,6 +241,29 @@ class NodeLifespanTests {
     }
 
     @Test
+    void waitsForAPartThatAnotherThreadIsCreating() {
+        CompletableFuture<Void> used = new CompletableFuture<>();
+        Thread other = new Thread(() -> used.completeAsync(
+                () -> {
+                    use("thread");
+                    return null;
+                },
+                Runnable::run));
+        context.registerBean("observer", NodeObserver.class, () -> {
+            node();
+            locks();
+            other.start();
+            await().until(() -> other.getState() != Thread.State.RUNNABLE);
+            return new NodeObserver() {};
+        });
+
+        refresh("embedded");
+        used.join();
+
+        assertThat(uses).containsExactly("thread");
+    }
+
+    @Test
     void endsBeforeALifecycleBeanOnWhichItsStorageDepends() {
         context.registerBean("connections", Phase.class, () -> new Phase("connections", 0) {
             @Override
