@@ -239,7 +239,9 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
 
     private boolean needsLeader(OmniPaxosNode node) {
         SessionStatus session = coordinator.status();
-        boolean inUse = demand.isPending() || session.locksHeld() > 0 || session.locksWaiting() > 0;
+        // A lock that is being released no longer counts as held, but its key is still taken.
+        boolean mayHaveLocks = session.session() != 0 && session.clusterLocks() > 0;
+        boolean inUse = demand.isPending() || mayHaveLocks || session.locksWaiting() > 0;
         // Any log needs a leader to raise its feature level.
         return settings.participates()
                 && inUse

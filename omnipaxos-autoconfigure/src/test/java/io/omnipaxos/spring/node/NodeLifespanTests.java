@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -176,6 +177,25 @@ class NodeLifespanTests {
         lock.close();
         closed.join();
         assertThat(node.isRunning()).isFalse();
+    }
+
+    @Test
+    void leadsForAReleaseThatBeginsAfterItsHandover() throws InterruptedException {
+        CompletableFuture<FencedLock> lock = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        context.registerBean(NodeObserver.class, () -> new NodeObserver() {
+            @Override
+            public void handover(long successor, String reason, CompletionStage<Boolean> over) {
+                over.thenCompose(inTime -> lock.join().release()).thenAccept(released::complete);
+            }
+        });
+        context.registerBean(User.class, () -> new User(() -> {}, released::join));
+        refresh("embedded");
+        lock.complete(locks().tryLock("held", Duration.ofSeconds(30)).orElseThrow());
+
+        context.close();
+
+        assertThat(released).isCompletedWithValue(true);
     }
 
     @Test
