@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +39,9 @@ class LifespanClusterTests {
 
     private final List<Integer> ports = FreePorts.find(3);
     private final Queue<ConfigurableApplicationContext> contexts = new ConcurrentLinkedQueue<>();
+
+    /** Applications cannot initialize the logging system of one JVM at the same time. */
+    private final Semaphore logging = new Semaphore(1);
 
     @TempDir
     Path directory;
@@ -148,8 +152,10 @@ class LifespanClusterTests {
         for (int peer = 1; peer <= 3; peer++) {
             arguments.add("--omnipaxos.peers." + peer + "=http://127.0.0.1:" + ports.get(peer - 1));
         }
+        logging.acquireUninterruptibly();
         ConfigurableApplicationContext started = new SpringApplicationBuilder(ThreeNodes.Node.class)
                 .web(sharedPort ? WebApplicationType.SERVLET : WebApplicationType.NONE)
+                .initializers(context -> logging.release())
                 .initializers((GenericApplicationContext context) ->
                         context.registerBean(User.class, () -> new User(context.getBeanFactory(), init, destroy)))
                 .run(arguments.toArray(String[]::new));
