@@ -20,6 +20,7 @@ public final class NodeStart implements SmartLifecycle {
 
     @Override
     public void start() {
+        node.expectFirstLeader();
         node.lifespan().ifPresentOrElse(NodeLifespan::startNode, node::start);
         running = true;
     }

@@ -288,8 +288,12 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
                 .isPresent();
     }
 
-    synchronized void start() {
+    /** Lets work wait for the first leader. Not with an early start, whose candidacy may be far off. */
+    void expectFirstLeader() {
         firstLeader.starting();
+    }
+
+    synchronized void start() {
         Preparation preparation = preparations.get();
         Joining joining = preparation.joining();
         standing = false;

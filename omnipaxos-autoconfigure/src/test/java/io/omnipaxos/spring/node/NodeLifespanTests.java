@@ -31,6 +31,7 @@ import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -247,17 +248,20 @@ class NodeLifespanTests {
     }
 
     @Test
-    void namesAPartThatUsesTheNodeWhileItIsCreated() {
-        class Observer extends User implements NodeObserver {
-            Observer() {
-                super(() -> use("init"), () -> {});
+    @Timeout(30)
+    void doesNotWaitForALeaderInAnEarlyPhase() {
+        context.registerBean(Phase.class, () -> new Phase("early", 0) {
+            @Override
+            void run(String step) {
+                CompletableFuture.runAsync(() -> use(step)).join();
+                // As a leader-only event listener does. The candidacy would wait for this thread.
+                node().awaitFirstLeader(Duration.ofHours(1));
             }
-        }
-        context.registerBean("observer", Observer.class, () -> new Observer());
+        });
 
-        assertThatExceptionOfType(BeanCreationException.class)
-                .isThrownBy(() -> refresh("embedded"))
-                .withMessageContaining("needs the bean 'observer', which is still being created");
+        refresh("embedded");
+
+        assertThat(uses).containsExactly("start early");
     }
 
     @Test
@@ -281,6 +285,20 @@ class NodeLifespanTests {
         used.join();
 
         assertThat(uses).containsExactly("thread");
+    }
+
+    @Test
+    void namesAPartThatUsesTheNodeWhileItIsCreated() {
+        class Observer extends User implements NodeObserver {
+            Observer() {
+                super(() -> use("init"), () -> {});
+            }
+        }
+        context.registerBean("observer", Observer.class, () -> new Observer());
+
+        assertThatExceptionOfType(BeanCreationException.class)
+                .isThrownBy(() -> refresh("embedded"))
+                .withMessageContaining("needs the bean 'observer', which is still being created");
     }
 
     @Test
