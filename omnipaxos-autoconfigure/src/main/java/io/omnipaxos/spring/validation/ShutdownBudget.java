@@ -85,9 +85,30 @@ public final class ShutdownBudget {
                         "Lower the two, or set " + PHASE_TIMEOUT + " to at least " + (needed.toSeconds() + 1) + "s."));
     }
 
-    /** Warns, once the beans are known, if the application gives its other jobs more time than its leader-only work. */
+    /** Warns if the application gives its other jobs more time to finish than leader-only work gets. */
+    public static void warn(NodeSettings node, Environment environment) {
+        List<String> longer = longerTimeouts(node, environment);
+        if (!longer.isEmpty()) {
+            warnAboutInterruption(node, longer);
+        }
+    }
+
+    /** As {@link #warn(NodeSettings, Environment)}, once the beans are known, and only if one of them has leader-only work. */
     public static void warn(NodeSettings node, ApplicationContext context) {
-        Environment environment = context.getEnvironment();
+        List<String> longer = longerTimeouts(node, context.getEnvironment());
+        if (!longer.isEmpty() && context instanceof ConfigurableApplicationContext own) {
+            own.addApplicationListener(event -> {
+                if (event instanceof ContextRefreshedEvent
+                        && event.getSource() == own
+                        && hasLeaderOnlyWork(own.getBeanFactory())) {
+                    warnAboutInterruption(node, longer);
+                }
+            });
+        }
+    }
+
+    /** Returns the properties that give other jobs more time than the drain timeout. */
+    private static List<String> longerTimeouts(NodeSettings node, Environment environment) {
         Binder binder = PropertyBinder.of(environment);
         List<String> longer = new ArrayList<>(TERMINATION_PERIODS);
         longer.removeIf(
@@ -107,15 +128,7 @@ public final class ShutdownBudget {
                 longer.add(QUARTZ_WAITS);
             }
         }
-        if (!longer.isEmpty() && context instanceof ConfigurableApplicationContext own) {
-            own.addApplicationListener(event -> {
-                if (event instanceof ContextRefreshedEvent
-                        && event.getSource() == own
-                        && hasLeaderOnlyWork(own.getBeanFactory())) {
-                    warnAboutInterruption(node, longer);
-                }
-            });
-        }
+        return longer;
     }
 
     /** Looks for annotated beans, and for beans of the application that use a leadership directly. */

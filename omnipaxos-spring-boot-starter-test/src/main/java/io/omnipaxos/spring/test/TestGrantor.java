@@ -26,7 +26,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -187,8 +186,8 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
     /** Completes after the current step and its callbacks, so that a test can check their effects. */
     @Override
     public CompletableFuture<Long> nextLeader(long successor) {
-        return CompletableFuture.supplyAsync(callbacks::idle, loop)
-                .thenCompose(Function.identity())
+        return CompletableFuture.completedFuture(successor)
+                .thenComposeAsync(unused -> callbacks.idle(), loop)
                 .orTimeout(settings.revokeTimeout().toNanos(), TimeUnit.NANOSECONDS)
                 .handle((idle, late) -> successor);
     }
