@@ -78,6 +78,13 @@ public final class Coordinator implements SessionService {
         }
     }
 
+    /** Returns whether this process is requesting, holding or releasing a lock. */
+    public boolean isUsingLocks() {
+        synchronized (monitor) {
+            return locks.isInUse();
+        }
+    }
+
     /**
      * Makes this node a candidate only for some of its names. It drains and releases the others.
      *

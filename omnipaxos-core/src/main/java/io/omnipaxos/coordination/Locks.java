@@ -8,14 +8,13 @@ import io.omnipaxos.service.session.LockTable;
 import io.omnipaxos.service.session.SessionCommand;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,7 +38,9 @@ final class Locks implements FencedLocks {
     private final CoordinationSettings settings;
     private final Map<LockTable.Request, LockClaim> claims = new LinkedHashMap<>();
     private final Set<Call> unsent = new LinkedHashSet<>();
-    private final Queue<LockClaim> unreleased = new ArrayDeque<>();
+
+    /** The claims whose release has failed, by key. */
+    private final Map<String, List<LockClaim>> unreleased = new LinkedHashMap<>();
 
     private @Nullable Attachment attachment;
     private long lastRequest;
@@ -172,6 +173,8 @@ final class Locks implements FencedLocks {
     }
 
     private void send(Call call) {
+        // Otherwise the request would find the key taken by a lock that its caller has closed.
+        repeatReleases(call.key);
         if (call.claim != null) {
             call.claim.acquire(call);
             return;
@@ -241,7 +244,14 @@ final class Locks implements FencedLocks {
     }
 
     void releaseLater(LockClaim claim) {
-        unreleased.add(claim);
+        unreleased.computeIfAbsent(claim.key(), key -> new ArrayList<>()).add(claim);
+    }
+
+    private void repeatReleases(String key) {
+        List<LockClaim> failed = unreleased.remove(key);
+        if (failed != null) {
+            failed.forEach(LockClaim::sendRelease);
+        }
     }
 
     void forget(LockTable.Request request) {
@@ -297,9 +307,7 @@ final class Locks implements FencedLocks {
 
     void tick(Attachment current) {
         sendUnsent();
-        for (int left = Math.min(unreleased.size(), RELEASES_PER_TICK); left > 0; left--) {
-            unreleased.remove().sendRelease();
-        }
+        unreleased.keySet().stream().limit(RELEASES_PER_TICK).toList().forEach(this::repeatReleases);
         long now = current.wallMillis();
         if (!sweeping && coordinator.session() != null && table().needsSweep(now)) {
             sweeping = true;

@@ -7,20 +7,24 @@ import io.omnipaxos.apply.SessionState;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
+import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.SessionLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +81,27 @@ class ReorderedCommandsTest {
 
     private void acknowledge(Append append) {
         append.result().complete(new Committed(index, new byte[0]));
+    }
+
+    @Test
+    void requestFollowsAFailedReleaseOfItsKey() throws InterruptedException {
+        CompletableFuture<Optional<FencedLock>> first = coordinator.locks().acquire("key", Duration.ZERO);
+        apply(appends.take());
+        apply(appends.take());
+        CompletableFuture<Boolean> released = first.join().orElseThrow().release();
+        appends.take()
+                .result()
+                .completeExceptionally(new AppendException(AppendException.Outcome.NO_LEADER, "no leader"));
+        assertThat(released.join()).isFalse();
+        assertThat(coordinator.isUsingLocks()).isTrue();
+
+        CompletableFuture<Optional<FencedLock>> second = coordinator.locks().acquire("key", Duration.ZERO);
+        for (Append next = appends.poll(); next != null; next = appends.poll()) {
+            apply(next);
+            acknowledge(next);
+        }
+
+        assertThat(second.join()).isPresent();
     }
 
     @ParameterizedTest

@@ -3,7 +3,6 @@ package io.omnipaxos.spring.node;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.coordination.SessionStatus;
 import io.omnipaxos.internal.node.NodeParts;
 import io.omnipaxos.internal.node.OnDemandLocks;
 import io.omnipaxos.lock.FencedLocks;
@@ -238,10 +237,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     }
 
     private boolean needsLeader(OmniPaxosNode node) {
-        SessionStatus session = coordinator.status();
-        // A lock that is being released no longer counts as held, but its key is still taken.
-        boolean mayHaveLocks = session.session() != 0 && session.clusterLocks() > 0;
-        boolean inUse = demand.isPending() || mayHaveLocks || session.locksWaiting() > 0;
+        boolean inUse = demand.isPending() || coordinator.isUsingLocks();
         // Any log needs a leader to raise its feature level.
         return settings.participates()
                 && inUse
