@@ -4,6 +4,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.effect.Membership;
+import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
@@ -66,6 +67,16 @@ final class Durability {
         List<Path> unsynced = disk.unsyncedFiles();
         if (!unsynced.isEmpty()) {
             invariants.broken("node " + pid + " relies on " + unsynced + " before it is durable");
+        }
+    }
+
+    /**
+     * Observes the next write after the log was read during a write. A simulated read returns at once, but a real one blocks the
+     * loop until the sync ends. Only a step that promises may do that, because the loop pauses for it anyway.
+     */
+    void readDuringWrite(long pid, WriteBatch next) {
+        if (next.promise() == null) {
+            invariants.broken("node " + pid + " has read its log while a write was in progress");
         }
     }
 

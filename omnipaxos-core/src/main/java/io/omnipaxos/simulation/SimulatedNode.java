@@ -202,9 +202,11 @@ public final class SimulatedNode {
             published(lease);
             applications.forEach(application -> application.published(lease));
         });
+        Storage opened;
         Storage storage;
         try {
-            storage = new WatchedStorage(disk.open(host), watcher(host));
+            opened = disk.open(host);
+            storage = new WatchedStorage(opened, watcher(host));
             acknowledged.found(pid(), storage.state());
             parts.durability().opened(pid(), durableState(), settings.configuration());
             enter(parts.histories().observe(pid(), storage), storage, host);
@@ -222,7 +224,7 @@ public final class SimulatedNode {
         lastTold = storage.state().membership();
         Consumer<Supplier<String>> told = words -> tell(host, words);
         told.accept(() -> "starts with storage " + MessageText.of(identity));
-        Registers registers = new Registers(pid(), this::checksAt, this::usesEntry, storage, filling, told);
+        Registers registers = new Registers(pid(), this::checksAt, this::usesEntry, opened, filling, told);
         SimulatedTransport transport = new SimulatedTransport(pid(), host, parts.network());
         SimulatedApplication application = parts.applications().of(host);
         applications.add(application);
@@ -282,9 +284,21 @@ public final class SimulatedNode {
     private WatchedStorage.Watcher watcher(SimulatedHost host) {
         ClusterConfiguration initial = settings.configuration();
         return new WatchedStorage.Watcher() {
+            private long writesUntil;
+            private boolean readDuringWrite;
+
+            @Override
+            public void reads() {
+                readDuringWrite |= host.localTime() < writesUntil;
+            }
+
             @Override
             public void writes(WriteBatch batch) {
                 parts.durability().betweenWrites(pid(), disk);
+                if (readDuringWrite) {
+                    readDuringWrite = false;
+                    parts.durability().readDuringWrite(pid(), batch);
+                }
                 acknowledged.begin(batch);
                 Ballot promise = batch.promise();
                 if (promise != null) {
@@ -299,6 +313,7 @@ public final class SimulatedNode {
             @Override
             public void wrote(WriteBatch batch, Storage storage) {
                 parts.durability().betweenWrites(pid(), disk);
+                writesUntil = host.localTime();
                 tellOf(batch, host);
                 host.whenReached(() -> {
                     acknowledged.done();

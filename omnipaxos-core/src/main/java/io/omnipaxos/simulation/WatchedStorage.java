@@ -2,11 +2,13 @@ package io.omnipaxos.simulation;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.WriteBatch;
+import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.storage.ForwardingStorage;
 import io.omnipaxos.storage.SnapshotWriter;
 import io.omnipaxos.storage.Storage;
+import java.util.List;
 
-/** Tells of each batch, before and after it is written, and of each snapshot. */
+/** Tells of each batch, before and after it is written, and of each read and snapshot. */
 final class WatchedStorage extends ForwardingStorage {
 
     /** Who is told. */
@@ -14,6 +16,9 @@ final class WatchedStorage extends ForwardingStorage {
         void writes(WriteBatch batch);
 
         void wrote(WriteBatch batch, Storage storage);
+
+        /** Entries are about to be read. */
+        void reads();
 
         /** A snapshot of the node's own state is begun, which stands for everything up to an index. */
         void covers(long index, Storage storage);
@@ -31,6 +36,12 @@ final class WatchedStorage extends ForwardingStorage {
     @Override
     public boolean acceptsLowerGrant() {
         return storage.acceptsLowerGrant();
+    }
+
+    @Override
+    public List<LogEntry> read(long from, long to, long maxBytes) {
+        watcher.reads();
+        return super.read(from, to, maxBytes);
     }
 
     @Override

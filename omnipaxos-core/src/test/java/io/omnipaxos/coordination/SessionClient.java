@@ -349,6 +349,7 @@ public final class SessionClient {
         @Override
         public void expiring(long session, long wallMillis) {
             checkTime(wallMillis);
+            run.expiries++;
             run.clients.forEach(client -> client.checkExpiry(session));
         }
 

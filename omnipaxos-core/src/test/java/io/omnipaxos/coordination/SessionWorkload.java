@@ -43,6 +43,7 @@ public final class SessionWorkload {
     final boolean changesLeaders;
     final double appendFailures;
     boolean leaderExpires;
+    int expiries;
 
     /** The tokens of the cluster's leaderships that were observed. */
     final NavigableSet<Long> clusterTokens = new TreeSet<>();
@@ -126,6 +127,11 @@ public final class SessionWorkload {
         return grants;
     }
 
+    /** Returns how often a node has tried to close a session that was not renewed. */
+    public int expiries() {
+        return expiries;
+    }
+
     public Duration sessionDuration() {
         return settings.sessionDuration();
     }
@@ -135,6 +141,10 @@ public final class SessionWorkload {
         Map<Long, Long> sessions = new TreeMap<>();
         clients.forEach(client -> sessions.put(client.pid(), client.session()));
         return sessions;
+    }
+
+    public boolean isOpen(long session) {
+        return history.latest().model().sessions.containsKey(session);
     }
 
     /** Returns whether each name is held by one of these nodes. */

@@ -260,6 +260,12 @@ enum Mutation {
     // names and locks
     SESSION_SLOW_LEADER_KEEPS_LEADING("replica/OwnLeadership", "        handOverIfSlow();\n", ""),
     SESSION_STALLED_LEADER_KEEPS_LEADING("replica/OwnLeadership", "isStalledFor(HANDOVER_AFTER_STALL)", "false"),
+    SESSION_QUEUED_WRITE_COUNTS_AS_DURABLE(
+            "internal/embedded/ReplicaStepper", "persisted = !isWriting();", "persisted = true;"),
+    SESSION_FAILED_CLOSE_NOT_REPEATED(
+            "internal/runtime/SessionExpiry",
+            "closing.remove(session.id())",
+            "closing.remove(failure == null ? session.id() : 0)"),
     SESSION_STALLED_NODE_RENEWS("internal/embedded/PeerSessions", "!stalled.getAsBoolean()", "true"),
     SESSION_NEW_LEADER_EXPIRES_AT_ONCE("internal/embedded/SessionTimers", "first -> nowNanos", "first -> 0L"),
     SESSION_CLOSED_WITHOUT_THE_LEADERS_TOKEN(

@@ -4,12 +4,14 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.coordination.SessionWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 
 /**
  * One more fault in a cluster that has recovered from a random scenario. Unlike overlapping faults, it has a bounded cost: what
@@ -19,7 +21,7 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
 
     void inject() {
         int kind = random.nextInt(7);
-        if (kind > 3) {
+        if (kind > 5) {
             return;
         }
         // Messages that were delayed by earlier faults may still arrive.
@@ -42,7 +44,9 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
             case 0 -> crash(victim, victim == leader);
             case 1 -> stallBriefly(members, leader);
             case 2 -> slowDown(leader);
-            default -> stallForGood(victim, leader);
+            case 3 -> stallForGood(victim, leader);
+            case 4 -> interruptExpiry(members.get(random.nextInt(members.size())), leader);
+            default -> reconfigureDuringWrites(configuration, members);
         }
     }
 
@@ -96,6 +100,53 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
                 () -> workload.namesAreHeldBy(pid -> pid != victim.pid()),
                 30,
                 "names stay on a node whose disk is stalled");
+    }
+
+    /** The leader is cut off as it closes a session. After the next election, it may get the leadership back. */
+    private void interruptExpiry(SimulatedNode restarted, SimulatedNode leader) {
+        int expiries = workload.expiries();
+        long session = workload.sessions().get(restarted.pid());
+        restarted.crash(false);
+        restarted.start();
+        simulation.runFor(workload.sessionDuration().plus(timeouts(1)), () -> workload.expiries() > expiries);
+        perform(simulation, ActionKind.ISOLATE, leader.pid());
+        simulation.runFor(
+                timeouts(4), () -> !leader.isLeader() && !simulation.leaders().isEmpty());
+        perform(simulation, ActionKind.HEAL);
+        // The former leader's report of its timers is lost, so its successor waits for a full duration.
+        simulation.leaders().stream()
+                .filter(next -> next != leader)
+                .forEach(next -> perform(simulation, ActionKind.CUT, leader.pid(), next.pid()));
+        simulation.run(timeouts(random.nextDouble(1.5)));
+        perform(simulation, ActionKind.HEAL);
+        for (int step = 0; step < 8 && !leader.isLeader(); step++) {
+            simulation.run(timeouts(0.25));
+            simulation.leaders().forEach(next -> perform(simulation, ActionKind.TRANSFER, next.pid(), leader.pid()));
+        }
+        await(() -> !workload.isOpen(session), 30, "an interrupted expiry is not completed");
+    }
+
+    /** The stop-sign queues behind another write, which commands never do. */
+    private void reconfigureDuringWrites(ClusterConfiguration configuration, List<SimulatedNode> members) {
+        for (SimulatedNode node : members) {
+            perform(
+                    simulation,
+                    ActionKind.SLOW_DISK,
+                    node.pid(),
+                    random.nextLong(timeouts(0.5).toMillis() * 1000));
+            simulation.clients().put(node);
+        }
+        simulation.run(timeouts(random.nextDouble(0.2)));
+        Quorums quorums = configuration.quorums();
+        LongStream pids = members.stream().mapToLong(SimulatedNode::pid);
+        perform(
+                simulation,
+                ActionKind.RECONFIGURE,
+                LongStream.concat(LongStream.of(quorums.read(), quorums.write()), pids)
+                        .toArray());
+        simulation.run(timeouts(2));
+        simulation.recover();
+        await(() -> !simulation.leaders().isEmpty(), 14, "no node leads after a membership change during writes");
     }
 
     private void await(BooleanSupplier condition, double bound, String otherwise) {
