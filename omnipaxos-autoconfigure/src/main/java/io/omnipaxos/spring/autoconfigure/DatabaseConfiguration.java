@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
@@ -11,7 +12,6 @@ import io.omnipaxos.spring.binding.PropertyBinder;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.database.LogDatabase;
 import io.omnipaxos.spring.node.ContextServices;
-import io.omnipaxos.spring.node.NodeLifespan;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.observation.Activities;
 import io.omnipaxos.spring.validation.IgnoredProperties;
@@ -146,9 +146,9 @@ class DatabaseConfiguration {
                 observers.orderedStream().toList(),
                 Host.machine(),
                 omniPaxosServices.forStart());
-        return omniPaxosNodeLifespan.manage(
-                new RestartableNode(nodes, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED)),
-                new NodeLifespan.Needs(false, false, parts(context.getClassLoader())));
+        return new RestartableNode(nodes, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED))
+                .managedBy(
+                        omniPaxosNodeLifespan, new NodeLifespan.Needs(false, false, parts(context.getClassLoader())));
     }
 
     /** With CRaC, Spring Boot empties the pool in a lifecycle bean, which would wait for the node's connection. */

@@ -1,12 +1,12 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.callback.ContextLeaderships;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.node.NoCoordination;
-import io.omnipaxos.spring.node.NodeLifespan;
 import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.Host;
@@ -16,7 +17,7 @@ import io.omnipaxos.spring.node.BeanLeadership;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.node.ContextServices;
 import io.omnipaxos.spring.node.NodeFactory;
-import io.omnipaxos.spring.node.NodeLifespan;
+import io.omnipaxos.spring.node.NodeStart;
 import io.omnipaxos.spring.node.PeerUrls;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.node.StorageFactory;
@@ -93,7 +94,10 @@ class NodeConfiguration {
                 omniPaxosCoordinator,
                 new NodeLifespan.Settings(
                         omniPaxosDerivedSettings.properties().participate(),
-                        ShutdownBudget.phase(context.getEnvironment())));
+                        ShutdownBudget.phase(context.getEnvironment()),
+                        NodeStart.PHASE,
+                        RestartableNode.class,
+                        TransportFactory.class));
     }
 
     /** State machine and observers are asked for when the node starts: they may use what comes from the node. */
@@ -134,12 +138,13 @@ class NodeConfiguration {
                 () -> new MembersClient(omniPaxosHttpTransportSettings));
         boolean sharesPort = omniPaxosTransportFactory instanceof HttpTransportFactory
                 && omniPaxosDerivedSettings.properties().transport().port() == null;
-        return omniPaxosNodeLifespan.manage(
-                new RestartableNode(factory, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED)),
-                new NodeLifespan.Needs(
-                        true,
-                        sharesPort,
-                        List.of(DeploymentChecks.class, StorageFactory.class, TransportFactory.class)));
+        return new RestartableNode(factory, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED))
+                .managedBy(
+                        omniPaxosNodeLifespan,
+                        new NodeLifespan.Needs(
+                                true,
+                                sharesPort,
+                                List.of(DeploymentChecks.class, StorageFactory.class, TransportFactory.class)));
     }
 
     @Bean

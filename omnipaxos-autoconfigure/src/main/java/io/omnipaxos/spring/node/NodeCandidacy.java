@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.node;
 
+import io.omnipaxos.internal.node.NodeLifespan;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.node;
 
+import io.omnipaxos.internal.node.NodeLifespan;
 import org.springframework.context.SmartLifecycle;
 
 /**

@@ -3,6 +3,8 @@ package io.omnipaxos.spring.node;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.backup.Backup;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.node.ManagedNode;
+import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.AppendException;
@@ -265,8 +267,11 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
         firstLeader.await(patience, name, () -> named.leader().isPresent());
     }
 
-    void setLifespan(NodeLifespan managing) {
+    /** Lets the context start this node on its first use, and end it after its users. Not meant for applications. */
+    public RestartableNode managedBy(NodeLifespan managing, NodeLifespan.Needs needs) {
+        managing.manage(new Managed(), needs);
         lifespan = managing;
+        return this;
     }
 
     Optional<NodeLifespan> lifespan() {
@@ -280,11 +285,6 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
 
     boolean isRunning() {
         return status().filter(status -> status.state() == NodeStatus.State.RUNNING)
-                .isPresent();
-    }
-
-    boolean isAlone() {
-        return status().filter(status -> status.configuration().nodes().size() == 1)
                 .isPresent();
     }
 
@@ -448,5 +448,28 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
     private @Nullable OmniPaxosNode nodeOfCaller() {
         OmniPaxosNode admitting = work.node();
         return admitting == null ? present : admitting;
+    }
+
+    private final class Managed implements ManagedNode {
+
+        @Override
+        public @Nullable OmniPaxosNode present() {
+            return present;
+        }
+
+        @Override
+        public boolean isJoining() {
+            return joining().isPresent();
+        }
+
+        @Override
+        public void start() {
+            RestartableNode.this.start();
+        }
+
+        @Override
+        public void close() {
+            RestartableNode.this.close();
+        }
     }
 }

@@ -83,7 +83,7 @@ public class NodeApplication {
 
     /** Earlier releases stop the node before the holder leaves. */
     @Bean
-    @ConditionalOnClass(name = "io.omnipaxos.spring.node.NodeLifespan")
+    @ConditionalOnClass(name = "io.omnipaxos.internal.node.NodeLifespan")
     ShutdownLockHolder shutdownLockHolder(FencedLocks locks, Recorder recorder) {
         return new ShutdownLockHolder(locks, recorder, SHUTDOWN_STAY);
     }

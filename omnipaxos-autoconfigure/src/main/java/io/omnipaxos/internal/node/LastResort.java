@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.node;
+package io.omnipaxos.internal.node;
 
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
@@ -96,7 +96,7 @@ final class LastResort {
         return node.leadership().leader().isPresent() ? Leader.ANOTHER_NODE : Leader.NONE;
     }
 
-    private static boolean isAlone(OmniPaxosNode node) {
+    static boolean isAlone(OmniPaxosNode node) {
         return node.status().configuration().nodes().size() == 1;
     }
 }

@@ -1,10 +1,8 @@
-package io.omnipaxos.spring.node;
+package io.omnipaxos.internal.node;
 
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.internal.node.NodeParts;
-import io.omnipaxos.internal.node.OnDemandLocks;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.NodeObserver;
@@ -34,9 +32,9 @@ import org.springframework.core.SpringProperties;
 
 /**
  * Makes the node available to the beans of its context from their initialization to their destruction, like a
- * {@code DataSource}. The first use starts the node, or else {@link NodeStart}. It ends after all its users have stopped or
- * were destroyed, and its locks are released. Leader-only work and callbacks run only during the {@link NodeCandidacy}. Not
- * meant for applications. Thread-safe.
+ * {@code DataSource}. The first use starts the node, or else {@code NodeStart}. It ends after all its users have stopped or
+ * were destroyed, and its locks are released. Leader-only work and callbacks run only during the {@code NodeCandidacy}.
+ * Thread-safe.
  */
 public final class NodeLifespan implements SmartLifecycle, SmartApplicationListener {
 
@@ -88,8 +86,16 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
      *
      * @param participates whether the node may lead at all
      * @param shutdownTimeout how long the node waits for locks to be released, from the start of the shutdown
+     * @param startPhase the phase in which the node starts at the latest
+     * @param nodeType the type of the node's bean
+     * @param transportType the type of the bean that creates the transport; the node does not depend on its life cycle
      */
-    public record Settings(boolean participates, Duration shutdownTimeout) {}
+    public record Settings(
+            boolean participates,
+            Duration shutdownTimeout,
+            int startPhase,
+            Class<?> nodeType,
+            Class<?> transportType) {}
 
     /**
      * What the node depends on.
@@ -100,7 +106,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
      */
     public record Needs(boolean logNeedsLeader, boolean needsWebServer, List<Class<?>> beanTypes) {}
 
-    private record Managed(RestartableNode node, Needs needs, NodeParts parts) {}
+    private record Managed(ManagedNode node, Needs needs, NodeParts parts) {}
 
     public NodeLifespan(
             ConfigurableApplicationContext context,
@@ -114,13 +120,11 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         this.settings = settings;
     }
 
-    /** Takes charge of a node that is about to become a bean, and returns it. */
-    public RestartableNode manage(RestartableNode node, Needs needs) {
+    /** Takes charge of a node that is about to become a bean. */
+    public void manage(ManagedNode node, Needs needs) {
         List<Class<?>> types = new ArrayList<>(needs.beanTypes());
-        types.addAll(List.of(RestartableNode.class, StateMachine.class, Service.class, NodeObserver.class));
+        types.addAll(List.of(settings.nodeType(), StateMachine.class, Service.class, NodeObserver.class));
         managed = new Managed(node, needs, new NodeParts(beans, types, this::end));
-        node.setLifespan(this);
-        return node;
     }
 
     /** Returns the coordinator's locks, whose use starts the node. */
@@ -141,13 +145,13 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
      *
      * @throws AppendException if the application is starting and cannot have a log yet
      */
-    void use(int level) {
+    public void use(int level) {
         if (stage == Stage.CANDIDATE || stage == Stage.ENDED) {
             return;
         }
         if (managed == null) {
             // Creates the node's bean.
-            beans.getBeanProvider(RestartableNode.class).getIfUnique();
+            beans.getBeanProvider(settings.nodeType()).getIfUnique();
         }
         Managed own = managed;
         if (own == null) {
@@ -165,7 +169,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     }
 
     /** Counts a call that may need this node to lead. */
-    void track(CompletableFuture<?> call) {
+    public void track(CompletableFuture<?> call) {
         if (stage != Stage.CANDIDATE) {
             demand.track(call);
         }
@@ -210,8 +214,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
             }
             return;
         }
-        if (stage != Stage.STARTING
-                || !(own.node().isRunning() || own.node().joining().isPresent())) {
+        if (stage != Stage.STARTING || !(own.node().isRunning() || own.node().isJoining())) {
             return;
         }
         boolean unreachable = own.needs().needsWebServer() && !own.node().isAlone();
@@ -248,7 +251,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     // the stages of the node
 
     /** Starts the node unless a use has done that. */
-    void startNode() {
+    public void startNode() {
         Managed own = Objects.requireNonNull(managed);
         own.parts().create();
         synchronized (this) {
@@ -276,17 +279,17 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     }
 
     /** Returns whether a leadership of this node is hidden from the application, which is not ready for it. */
-    boolean isStarting() {
+    public boolean isStarting() {
         return stage == Stage.STARTING || stage == Stage.IDLE;
     }
 
-    synchronized void candidacyBegins() {
+    public synchronized void candidacyBegins() {
         lastResort.end();
         stage = Stage.CANDIDATE;
         callbacksSuspended.accept(false);
     }
 
-    synchronized void handoverBegins() {
+    public synchronized void handoverBegins() {
         if (stage == Stage.CANDIDATE || stage == Stage.STARTING) {
             lastResort.end();
             lifecycleThread = Thread.currentThread();
@@ -296,14 +299,14 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
     }
 
-    synchronized void handoverEnded() {
+    public synchronized void handoverEnded() {
         if (stage == Stage.HANDING_OVER) {
             stage = Stage.STOPPING;
             lastResort.begin();
         }
     }
 
-    void suspendCallbacks() {
+    public void suspendCallbacks() {
         callbacksSuspended.accept(true);
     }
 
@@ -394,9 +397,10 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         int phase = Integer.MIN_VALUE;
         if (own != null) {
             for (String name : own.parts().withDependencies(own.needs().beanTypes())) {
-                if (beans.getSingleton(name) instanceof Lifecycle needed && !(needed instanceof TransportFactory)) {
+                if (beans.getSingleton(name) instanceof Lifecycle needed
+                        && !settings.transportType().isInstance(needed)) {
                     int neededPhase = needed instanceof Phased phased ? phased.getPhase() : 0;
-                    phase = Math.max(phase, Math.min(neededPhase, NodeStart.PHASE - 1) + 1);
+                    phase = Math.max(phase, Math.min(neededPhase, settings.startPhase() - 1) + 1);
                 }
             }
         }
@@ -456,7 +460,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         return false;
     }
 
-    /** After {@link AdmissionEnd}, which starts the handover. */
+    /** After {@code AdmissionEnd}, which starts the handover. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE + 1;

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.node;
+package io.omnipaxos.internal.node;
 
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.node.AppendException;
