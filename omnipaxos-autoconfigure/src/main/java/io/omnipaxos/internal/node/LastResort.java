@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets a node that is no candidate lead the log if it needs a leader and nobody else leads, as when all nodes start or stop
@@ -23,6 +25,14 @@ final class LastResort {
     /** In election timeouts: by then the other nodes that stood as a last resort have withdrawn. */
     private static final int OFFER_AFTER = 2;
 
+    /**
+     * How long a starting node keeps the leadership. The nodes that are ready have skipped their leader-only
+     * runners because it leads, so only this node can still run them.
+     */
+    private static final Duration KEEP_WHILE_STARTING = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LastResort.class);
+
     private final Supplier<@Nullable OmniPaxosNode> present;
     private final Predicate<OmniPaxosNode> needsLeader;
     private final Runnable beforeStanding;
@@ -30,7 +40,9 @@ final class LastResort {
     private @Nullable ScheduledExecutorService thread;
     private Leader leader = Leader.NONE;
     private long sinceNanos;
+    private long changedNanos;
     private boolean stands;
+    private boolean starting;
 
     enum Leader {
         NONE,
@@ -45,8 +57,10 @@ final class LastResort {
         this.beforeStanding = beforeStanding;
     }
 
-    synchronized void begin() {
+    /** @param whileStarting whether the application is starting, and will become a candidate itself */
+    synchronized void begin(boolean whileStarting) {
         if (thread == null) {
+            starting = whileStarting;
             leader = Leader.NONE;
             sinceNanos = System.nanoTime();
             stands = false;
@@ -72,21 +86,36 @@ final class LastResort {
         Leader current = leaderOf(node);
         if (current != leader) {
             leader = current;
+            changedNanos = now;
             sinceNanos = now;
         }
         long timeouts = (now - sinceNanos) / node.settings().electionTimeout().toNanos();
         if (current == Leader.ANOTHER_NODE && stands) {
             stands = false;
             node.withdraw();
-        } else if (current == Leader.THIS_NODE && stands && timeouts >= OFFER_AFTER) {
+        } else if (current == Leader.THIS_NODE && stands && timeouts >= OFFER_AFTER && mayOffer(now)) {
             sinceNanos = now;
-            CompletableFuture<Boolean> unused = node.offerLeadership();
+            offer(node);
         } else if (current == Leader.NONE && !stands && needsLeader.test(node) && (timeouts > 0 || isAlone(node))) {
             // Candidates had one election timeout to go first.
             stands = true;
             beforeStanding.run();
             node.standWithoutNames();
         }
+    }
+
+    private boolean mayOffer(long nowNanos) {
+        return !starting || nowNanos - changedNanos >= KEEP_WHILE_STARTING.toNanos();
+    }
+
+    private void offer(OmniPaxosNode node) {
+        boolean warns = starting;
+        CompletableFuture<Void> unused = node.offerLeadership().thenAccept(handedOver -> {
+            if (handedOver && warns) {
+                LOG.warn(
+                        "This node led the log while its application was starting, and has handed over to a node that is ready. Leader-only runners that the other nodes have skipped meanwhile run on no node; move such work to an @OnLeaderElected method");
+            }
+        });
     }
 
     static Leader leaderOf(OmniPaxosNode node) {

@@ -195,7 +195,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     /** Also waits for another thread that is starting the node. */
     private synchronized void beginLastResort() {
         if (stage == Stage.STARTING) {
-            lastResort.begin();
+            lastResort.begin(true);
         }
     }
 
@@ -302,7 +302,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     public synchronized void handoverEnded() {
         if (stage == Stage.HANDING_OVER) {
             stage = Stage.STOPPING;
-            lastResort.begin();
+            lastResort.begin(false);
         }
     }
 

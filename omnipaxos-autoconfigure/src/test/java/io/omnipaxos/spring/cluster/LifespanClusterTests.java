@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.FreePorts;
+import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.nio.file.Path;
@@ -18,15 +19,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -40,6 +45,8 @@ class LifespanClusterTests {
     private final List<Integer> ports = FreePorts.find(3);
     private final Queue<ConfigurableApplicationContext> contexts = new ConcurrentLinkedQueue<>();
 
+    private final AtomicInteger runs = new AtomicInteger();
+
     /** Applications cannot initialize the logging system of one JVM at the same time. */
     private final Semaphore logging = new Semaphore(1);
 
@@ -52,7 +59,22 @@ class LifespanClusterTests {
     }
 
     @Test
-    void nodesThatStartTogetherLockAndTheFirstReadyOneLeads() {
+    @Tag("long")
+    void logLeaderThatDoesNotBecomeReadyHandsOverToAReadyNode() {
+        startWhileTheLogLeaderIsNotReady(
+                ready -> await().atMost(ThreeNodes.PATIENCE.plusSeconds(30)).until(() -> ThreeNodes.leads(ready)));
+    }
+
+    @Test
+    void leaderOnlyRunnerRunsOnceIfTheLogLeaderIsReadyLast() {
+        startWhileTheLogLeaderIsNotReady(
+                ready -> await().during(Duration.ofSeconds(2)).until(() -> !ThreeNodes.leads(ready)));
+
+        assertThat(runs).hasValue(1);
+    }
+
+    /** Starts three nodes that lock during their initialization, and lets a follower become ready first. */
+    private void startWhileTheLogLeaderIsNotReady(Consumer<ConfigurableApplicationContext> whenReady) {
         CountDownLatch locked = new CountDownLatch(3);
         List<CompletableFuture<Void>> proceed =
                 List.of(new CompletableFuture<>(), new CompletableFuture<>(), new CompletableFuture<>());
@@ -80,8 +102,7 @@ class LifespanClusterTests {
             int follower = (int) (logLeader.join() % 3);
             proceed.get(follower).complete(null);
 
-            ConfigurableApplicationContext ready = starting.get(follower).join();
-            await().atMost(ThreeNodes.PATIENCE).until(() -> ThreeNodes.leads(ready));
+            whenReady.accept(starting.get(follower).join());
         } finally {
             proceed.forEach(each -> each.complete(null));
             starting.forEach(CompletableFuture::join);
@@ -158,9 +179,26 @@ class LifespanClusterTests {
                 .initializers(context -> logging.release())
                 .initializers((GenericApplicationContext context) ->
                         context.registerBean(User.class, () -> new User(context.getBeanFactory(), init, destroy)))
+                .initializers((GenericApplicationContext context) ->
+                        context.registerBean(Runner.class, () -> new Runner(runs)))
                 .run(arguments.toArray(String[]::new));
         contexts.add(started);
         return started;
+    }
+
+    static class Runner implements ApplicationRunner {
+
+        private final AtomicInteger runs;
+
+        Runner(AtomicInteger runs) {
+            this.runs = runs;
+        }
+
+        @Override
+        @LeaderOnly
+        public void run(ApplicationArguments arguments) {
+            runs.incrementAndGet();
+        }
     }
 
     private record User(
