@@ -2,6 +2,7 @@ package io.omnipaxos.adapters;
 
 import static io.omnipaxos.adapters.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.LeaderOnly;
@@ -15,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextStartedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.annotation.Order;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.jms.annotation.EnableJms;
 import org.springframework.jms.annotation.JmsListener;
@@ -76,6 +80,28 @@ class ContextRestartTests {
 
             assertThat(context.getBean(StopsFirst.class).unreported).isTrue();
         });
+    }
+
+    @Test
+    void aStartOnAFollowerIsUndoneEvenIfAListenerThrows() {
+        Applications.withTestLeadership(Endpoint.class, FailingListener.class).run(context -> {
+            Endpoint endpoint = context.getBean(Endpoint.class);
+            // Like a lifecycle processor that cannot be kept from starting it.
+            endpoint.start();
+
+            assertThatIllegalStateException().isThrownBy(context::start).withMessage("The audit failed");
+
+            await().until(() -> !endpoint.isRunning());
+        });
+    }
+
+    static class FailingListener {
+
+        @Order(1)
+        @EventListener(ContextStartedEvent.class)
+        void audit() {
+            throw new IllegalStateException("The audit failed");
+        }
     }
 
     /** Its stop lasts for several checks of the supervision. */

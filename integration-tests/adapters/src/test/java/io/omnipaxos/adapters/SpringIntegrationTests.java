@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.endpoint.EventDrivenConsumer;
@@ -148,6 +149,20 @@ class SpringIntegrationTests {
     }
 
     @Test
+    void theEndpointsOfARoleFollowItWhenAnEarlierListenerThrows() {
+        Applications.withTestLeadership(Flows.class, FailingListener.class).run(context -> {
+            TestLeadership leadership = context.getBean(TestLeadership.class);
+            EventDrivenConsumer endpoint = context.getBean("poller", EventDrivenConsumer.class);
+
+            leadership.elect("poller");
+            assertThat(endpoint.isRunning()).isTrue();
+
+            leadership.revoke("poller");
+            assertThat(endpoint.isRunning()).isFalse();
+        });
+    }
+
+    @Test
     void yieldMovesTheRoleToAnotherNode() {
         long first = awaitHolder();
 
@@ -186,6 +201,15 @@ class SpringIntegrationTests {
                                 .findFirst()
                                 .orElse(0),
                         pid -> pid > 0);
+    }
+
+    static class FailingListener {
+
+        @Order(1)
+        @EventListener(AbstractLeaderEvent.class)
+        void audit() {
+            throw new IllegalStateException("The audit failed");
+        }
     }
 
     @EnableIntegration

@@ -15,7 +15,8 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
-import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
+import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.leader.event.OnRevokedEvent;
 
 /**
  * Elects the leader of a Spring Integration role, with the named leadership of the same name. Declare one bean per role. It
@@ -31,7 +32,7 @@ public final class OmniPaxosLeaderInitiator implements SmartLifecycle, Applicati
     private final Leaderships leaderships;
     private final Candidate candidate;
     private final Context context = new RoleContext();
-    private final DefaultLeaderEventPublisher events = new DefaultLeaderEventPublisher();
+    private final RoleEvents events = new RoleEvents();
 
     /** Held while the role is granted or revoked. */
     private final ReentrantLock changing = new ReentrantLock();
@@ -52,7 +53,7 @@ public final class OmniPaxosLeaderInitiator implements SmartLifecycle, Applicati
 
     @Override
     public void setApplicationEventPublisher(ApplicationEventPublisher publisher) {
-        events.setApplicationEventPublisher(publisher);
+        events.setPublisher(publisher);
     }
 
     /** Returns the context of the role, which is also part of each event. */
@@ -107,11 +108,11 @@ public final class OmniPaxosLeaderInitiator implements SmartLifecycle, Applicati
             if (elected && running && !granted) {
                 granted = true;
                 notifyCandidate(() -> candidate.onGranted(context));
-                events.publishOnGranted(this, context, candidate.getRole());
+                events.publish(new OnGrantedEvent(this, context, candidate.getRole()));
             } else if (!elected && granted) {
                 granted = false;
                 notifyCandidate(() -> candidate.onRevoked(context));
-                events.publishOnRevoked(this, context, candidate.getRole());
+                events.publish(new OnRevokedEvent(this, context, candidate.getRole()));
             }
         } finally {
             changing.unlock();
@@ -124,7 +125,7 @@ public final class OmniPaxosLeaderInitiator implements SmartLifecycle, Applicati
             notification.run();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException failure) {
+        } catch (Throwable failure) {
             LOGGER.error("The candidate for role '{}' failed", candidate.getRole(), failure);
         }
     }

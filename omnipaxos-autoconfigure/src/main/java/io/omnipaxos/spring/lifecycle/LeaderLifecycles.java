@@ -16,10 +16,13 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextStartedEvent;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Starts, supervises and stops the leader-only components of one application context. Uses no leadership while there are none. */
+@Order(Ordered.HIGHEST_PRECEDENCE) // Before event listeners that may throw.
 public final class LeaderLifecycles
         implements SmartLifecycle, ApplicationListener<ContextStartedEvent>, DisposableBean {
 
