@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -66,8 +65,7 @@ final class LifecycleGroup implements LeadershipListener {
 
     void add(Member member) {
         // A member that ends because the context stops is neither reported nor restarted.
-        members.add(new Supervision(
-                member.endsOnlyIf(this::shouldRun), () -> stop(member).join()));
+        members.add(new Supervision(member.endsOnlyIf(this::shouldRun), executor, STOP_TIMEOUT));
         if (shouldRun()) {
             // The caller may hold a lock of the bean factory, which a starting component could need.
             executor.execute(this::reconcile);
@@ -172,21 +170,11 @@ final class LifecycleGroup implements LeadershipListener {
 
     private void stopAll() {
         members.forEach(Supervision::reset);
-        NavigableMap<Integer, List<Member>> phases = members.stream()
-                .map(Supervision::member)
-                .collect(Collectors.groupingBy(Member::phase, TreeMap::new, Collectors.toList()));
-        for (List<Member> phase : phases.descendingMap().values()) {
-            CompletableFuture.allOf(phase.stream().map(this::stop).toArray(CompletableFuture<?>[]::new))
+        NavigableMap<Integer, List<Supervision>> phases = members.stream()
+                .collect(Collectors.groupingBy(each -> each.member().phase(), TreeMap::new, Collectors.toList()));
+        for (List<Supervision> phase : phases.descendingMap().values()) {
+            CompletableFuture.allOf(phase.stream().map(Supervision::stop).toArray(CompletableFuture<?>[]::new))
                     .join();
         }
-    }
-
-    private CompletableFuture<Void> stop(Member member) {
-        return CompletableFuture.runAsync(member.stop(), executor)
-                .orTimeout(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> {
-                    LOGGER.error("Failed to stop {}; it may still be running", member.description(), failure);
-                    return null;
-                });
     }
 }

@@ -2,13 +2,19 @@ package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.node.ComponentProblem;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one member running during a leadership. A member that fails is restarted with a growing delay, and one that was stopped
- * deliberately is only reported. Except for {@link #problem}, used by one thread at a time.
+ * deliberately is only reported. A member never starts before its last stop has finished. Except for {@link #problem}, used by one thread at a time.
  */
 final class Supervision {
 
@@ -21,7 +27,11 @@ final class Supervision {
     private static final Duration STABLE = Duration.ofMinutes(1);
 
     private final Member member;
-    private final Runnable stop;
+    private final Executor executor;
+    private final Duration stopTimeout;
+
+    /** The stops that may not have finished, regardless of the timeout. */
+    private final List<CompletableFuture<Void>> stops = new ArrayList<>();
 
     private State state = State.NEW;
     private long sinceNanos;
@@ -32,14 +42,15 @@ final class Supervision {
         NEW,
         RUNNING,
         STOPPED,
+        STILL_STOPPING,
         START_FAILED,
         FAILED
     }
 
-    /** @param stop stops the member within a time limit */
-    Supervision(Member member, Runnable stop) {
+    Supervision(Member member, Executor executor, Duration stopTimeout) {
         this.member = member;
-        this.stop = stop;
+        this.executor = executor;
+        this.stopTimeout = stopTimeout;
     }
 
     Member member() {
@@ -57,9 +68,31 @@ final class Supervision {
         changeTo(State.NEW, 0);
     }
 
+    /** Stops the member. The result completes normally, at the latest after the timeout. */
+    CompletableFuture<Void> stop() {
+        CompletableFuture<Void> stop = CompletableFuture.runAsync(member.stop(), executor);
+        stops.removeIf(CompletableFuture::isDone);
+        stops.add(stop);
+        return stop.copy()
+                .orTimeout(stopTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    if (failure instanceof TimeoutException) {
+                        LOGGER.error(
+                                "No longer waiting for {}, which has not stopped within {} s and may run next to its"
+                                        + " successor. It cannot start on this node until it has stopped. Make it stop sooner,"
+                                        + " and make sure that stop(Runnable) runs its callback",
+                                member.description(),
+                                stopTimeout.toSeconds());
+                    } else {
+                        LOGGER.error("Failed to stop {}; it may still be running", member.description(), failure);
+                    }
+                    return null;
+                });
+    }
+
     /** Starts the member or checks it. */
     void check(long nowNanos) {
-        if (state == State.NEW) {
+        if (state == State.NEW || state == State.STILL_STOPPING) {
             start(nowNanos);
         } else if (state == State.START_FAILED) {
             restartIfDue(nowNanos);
@@ -93,22 +126,38 @@ final class Supervision {
     }
 
     private void restartIfDue(long nowNanos) {
-        if (nowNanos - sinceNanos >= delay().toNanos()) {
+        if (isDue(nowNanos)) {
             if (state == State.FAILED) {
                 // A part of it may still be running.
-                stop.run();
+                stop().join();
             }
             start(nowNanos);
         }
     }
 
+    private boolean isDue(long nowNanos) {
+        return nowNanos - sinceNanos >= delay().toNanos();
+    }
+
     private void start(long nowNanos) {
+        if (!stops.stream().allMatch(CompletableFuture::isDone)) {
+            postponeStart(nowNanos);
+            return;
+        }
         try {
             member.start().run();
             changeTo(State.RUNNING, nowNanos);
         } catch (RuntimeException | Error failure) {
             fail(State.START_FAILED, nowNanos);
             LOGGER.error("Failed to start {}; retrying in {} s", member.description(), delay().toSeconds(), failure);
+        }
+    }
+
+    /** Counts like a start that keeps failing, so that a stop which never finishes affects health. */
+    private void postponeStart(long nowNanos) {
+        if (state != State.STILL_STOPPING || isDue(nowNanos)) {
+            fail(State.STILL_STOPPING, nowNanos);
+            LOGGER.warn("Not starting {} until its previous stop has finished", member.description());
         }
     }
 
@@ -128,7 +177,7 @@ final class Supervision {
         problem = switch (next) {
             case NEW, RUNNING -> null;
             case STOPPED -> new ComponentProblem(member.description(), 0);
-            case START_FAILED, FAILED -> new ComponentProblem(member.description(), failures);
+            case STILL_STOPPING, START_FAILED, FAILED -> new ComponentProblem(member.description(), failures);
         };
     }
 }

@@ -3,8 +3,10 @@ package io.omnipaxos.spring.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.internal.node.ComponentProblem;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -15,9 +17,12 @@ class SupervisionTests {
     private boolean running;
     private boolean failed;
     private boolean startFails;
+    private Executor executor = Runnable::run;
 
     private final Supervision supervision = new Supervision(
-            new Member("bean", 0, this::start, () -> {}, () -> running, () -> failed), () -> running = false);
+            new Member("bean", 0, this::start, () -> running = false, () -> running, () -> failed),
+            task -> executor.execute(task),
+            Duration.ZERO);
 
     @Test
     void retriesWithAGrowingDelayUpToALimit() {
@@ -51,6 +56,36 @@ class SupervisionTests {
         runUntil(101);
 
         assertThat(starts).containsExactly(0, 100);
+    }
+
+    @Test
+    void theNextLeadershipStartsAMemberOnlyAfterItsOverdueStop() {
+        List<Runnable> unfinished = new ArrayList<>();
+        executor = unfinished::add;
+        runUntil(1);
+        supervision.reset();
+        supervision.stop().join();
+
+        runUntil(10);
+        assertThat(supervision.problem()).isEqualTo(new ComponentProblem("bean", 3));
+        unfinished.forEach(Runnable::run);
+        runUntil(20);
+
+        assertThat(starts).containsExactly(0, 10);
+        assertThat(supervision.problem()).isNull();
+    }
+
+    @Test
+    void aFailedMemberRestartsOnlyAfterItsOverdueStop() {
+        List<Runnable> unfinished = new ArrayList<>();
+        executor = unfinished::add;
+        crashAt(1);
+
+        runUntil(10);
+        unfinished.forEach(Runnable::run);
+        runUntil(20);
+
+        assertThat(starts).containsExactly(0, 10);
     }
 
     private void crashAt(int time) {
