@@ -12,8 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.config.CustomScopeConfigurer;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.endpoint.EventDrivenConsumer;
 
@@ -131,6 +136,48 @@ class LeaderLifecycleTests {
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("implements SmartLifecycle"));
         Applications.withTestLeadership(Final.class)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("its class is final"));
+    }
+
+    @Test
+    void aScopedBeanFailsAtStartupAlthoughNothingUsesIt() {
+        Applications.withTestLeadership(Scoped.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("'poller' is not a singleton"));
+    }
+
+    @Test
+    void aLazyBeanFollowsTheLeadershipWhateverItsDeclaredType() {
+        Applications.withTestLeadership(LazyObject.class).run(context -> {
+            context.getBean(TestLeadership.class).elect();
+
+            assertThat(EVENTS).containsExactly("start lazy");
+        });
+    }
+
+    static class Scoped {
+
+        @Bean
+        static CustomScopeConfigurer scopes() {
+            CustomScopeConfigurer scopes = new CustomScopeConfigurer();
+            scopes.addScope("thread", new SimpleThreadScope());
+            return scopes;
+        }
+
+        @Bean
+        @LeaderLifecycle
+        @Scope(scopeName = "thread", proxyMode = ScopedProxyMode.TARGET_CLASS)
+        Component poller() {
+            return new Component("scoped", 0);
+        }
+    }
+
+    static class LazyObject {
+
+        @Bean
+        @Lazy
+        @LeaderLifecycle
+        Object poller() {
+            return new Component("lazy", 0);
+        }
     }
 
     static class Component implements SmartLifecycle {

@@ -16,10 +16,13 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.CannotLoadBeanClassException;
 import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -28,7 +31,8 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** Hands the beans with {@link LeaderLifecycle} to {@link LeaderLifecycles}, and keeps the context from starting them. */
-public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, BeanFactoryAware, AopInfrastructureBean {
+public final class LeaderLifecyclePostProcessor
+        implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, AopInfrastructureBean {
 
     private final Supplier<LeaderLifecycles> lifecycles;
 
@@ -60,11 +64,7 @@ public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, Be
             return bean;
         }
         if (!(bean instanceof SmartLifecycle component) || bean instanceof FactoryBean || !definition.isSingleton()) {
-            throw fault(
-                    beanName,
-                    "is not a singleton that implements SmartLifecycle, or is a FactoryBean",
-                    "Annotate a SmartLifecycle singleton, or start and stop the bean in @OnLeaderElected and"
-                            + " @OnLeaderRevoked.");
+            throw unsupported(beanName);
         }
         LifecycleGroup group = lifecycles.get().group(annotation.name(), describe(beanName));
         groups.put(beanName, group);
@@ -92,6 +92,33 @@ public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, Be
         group.add(
                 member.beforeStart(() -> stopped.set(false)).failedIf(() -> !component.isRunning() && !stopped.get()));
         return proxy;
+    }
+
+    /** Finds the annotated beans that would otherwise be created only at their first use, if at all. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        ConfigurableListableBeanFactory factory = Objects.requireNonNull(beanFactory);
+        for (String beanName : factory.getBeanDefinitionNames()) {
+            if (factory.containsSingleton(beanName)) {
+                continue;
+            }
+            BeanDefinition definition = factory.getMergedBeanDefinition(beanName);
+            if (!definition.isAbstract() && isAnnotated(factory, beanName)) {
+                if (!definition.isSingleton()) {
+                    throw unsupported(beanName);
+                }
+                Object unused = factory.getBean(beanName);
+            }
+        }
+    }
+
+    private static boolean isAnnotated(ConfigurableListableBeanFactory factory, String beanName) {
+        try {
+            return factory.findAnnotationOnBean(beanName, LeaderLifecycle.class, false) != null;
+        } catch (CannotLoadBeanClassException missing) {
+            // Spring tolerates a lazy bean without a class for as long as nothing uses it.
+            return false;
+        }
     }
 
     private static @Nullable LeaderLifecycle findAnnotation(BeanDefinition definition, Object bean) {
@@ -133,6 +160,14 @@ public final class LeaderLifecyclePostProcessor implements BeanPostProcessor, Be
 
     private static String describe(String beanName) {
         return "bean '" + beanName + "'";
+    }
+
+    private static OmniPaxosStartupException unsupported(String beanName) {
+        return fault(
+                ScopedProxyUtils.isScopedTarget(beanName) ? ScopedProxyUtils.getOriginalBeanName(beanName) : beanName,
+                "is not a singleton that implements SmartLifecycle, or is a FactoryBean",
+                "Annotate a SmartLifecycle singleton, or start and stop the bean in @OnLeaderElected and"
+                        + " @OnLeaderRevoked.");
     }
 
     private static OmniPaxosStartupException fault(String beanName, String problem, String action) {
