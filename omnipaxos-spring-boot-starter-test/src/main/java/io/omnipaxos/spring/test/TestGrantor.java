@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -68,10 +69,22 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
         return callbacks;
     }
 
-    void start(LeadershipListener listener, List<NodeObserver> observers) {
+    /** @param late called before a handover that has timed out completes */
+    void start(LeadershipListener listener, List<NodeObserver> observers, Runnable late) {
+        NodeObserver others = new Observations(observers, answers);
+        NodeObserver observer = new NodeObserver() {
+            @Override
+            public void handover(long successor, String reason, CompletionStage<Boolean> over) {
+                others.handover(successor, reason, over);
+                CompletionStage<Void> unused = over.thenAccept(inTime -> {
+                    if (!inTime) {
+                        late.run();
+                    }
+                });
+            }
+        };
         Leaderships.Registration unused = leadership.addListener(listener);
-        leadership.start(new LeadershipContext(
-                settings, this, callbacks, answers, new Observations(observers, answers), (kind, event) -> {}));
+        leadership.start(new LeadershipContext(settings, this, callbacks, answers, observer, (kind, event) -> {}));
     }
 
     Tenure elect() {

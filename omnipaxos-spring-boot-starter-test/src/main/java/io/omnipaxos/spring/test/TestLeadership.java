@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,12 @@ public final class TestLeadership implements Leadership, AutoCloseable {
         this.grantor = node.grantor();
         this.leadership = grantor.leadership();
         this.namedWork = new NamedWork(leadership::findFencingToken, () -> names);
-        grantor.start(callbacks, observers);
+        grantor.start(
+                callbacks,
+                observers,
+                () -> failures.add(new CallbackError.Failure(
+                        "leader-only work that was to end for a planned change",
+                        new TimeoutException("the handover has timed out"))));
         callbacks.onFailure((what, thrown) -> failures.add(new CallbackError.Failure(what, thrown)));
     }
 
