@@ -378,9 +378,11 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     @Override
     public void stop() {
         running = false;
-        if ((closing || !refreshed) && getPhase() == Integer.MIN_VALUE) {
+        boolean destroys = closing || !refreshed;
+        if (destroys) {
             orderDestruction();
-        } else {
+        }
+        if (!destroys || getPhase() != Integer.MIN_VALUE) {
             end();
         }
     }
@@ -425,6 +427,10 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
         closing = true;
         lifecycleThread = Thread.currentThread();
+        if (running) {
+            // The rest follows in this bean's phase. Now it would compete with the handover for the processor.
+            return;
+        }
         orderDestruction();
         if (getPhase() == Integer.MIN_VALUE) {
             synchronized (this) {
