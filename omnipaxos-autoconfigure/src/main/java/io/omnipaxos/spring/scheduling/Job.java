@@ -4,26 +4,19 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.JobCommand;
-import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
-import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
-import io.omnipaxos.service.job.ScheduleRecord;
 import io.omnipaxos.service.job.Turn;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.scheduling.JobWriter.Result;
-import io.omnipaxos.spring.scheduling.Schedule.Adjustment;
-import io.omnipaxos.spring.scheduling.Schedule.Due;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +25,6 @@ import org.jspecify.annotations.Nullable;
  * claim is committed. Thread-safe; nothing blocks while it holds the lock.
  */
 final class Job {
-
-    /** How often a leader confirms that the job still exists. */
-    private static final long CONFIRM_MILLIS = Duration.ofDays(1).toMillis();
-
-    /** For how long a job that another leadership has adopted must be neglected before this one takes it. */
-    private static final long TAKEOVER_MILLIS = 5000;
 
     private final JobOptions options;
     private final Leadership leadership;
@@ -48,11 +35,12 @@ final class Job {
     private final JobWriter writer;
     private final JobJournal journal;
     private final JobRuns runs;
+    private final JobPlanner planner;
+    private final JobAdoption adoption;
+    private final JobReport report;
     private final AtomicBoolean awaitingFirstLeader = new AtomicBoolean();
 
     private final List<JobTimer> timers = new ArrayList<>();
-    private boolean timersChanged;
-    private long neglectedSince = Schedule.NEVER;
 
     /** @param firstLeader waits until the leadership has had a holder since this node started, within a limit */
     Job(JobOptions options, Leadership leadership, Runnable firstLeader, Clock clock, JobEnvironment environment) {
@@ -65,6 +53,9 @@ final class Job {
         this.writer = new JobWriter(this, environment);
         this.journal = new JobJournal(options.name(), options.rerunInterrupted());
         this.runs = new JobRuns(writer, journal, options.rerunInterrupted());
+        this.planner = new JobPlanner(options, environment, tenure, writer, journal, runs, timers);
+        this.adoption = new JobAdoption(options, tenure, writer, journal, planner, timers);
+        this.report = new JobReport(options, tenure, runs, planner);
     }
 
     String name() {
@@ -78,7 +69,7 @@ final class Job {
     synchronized JobTimer add(JobTask task) {
         JobTimer timer = new JobTimer(this, task);
         timers.add(timer);
-        timersChanged = true;
+        adoption.timersChanged();
         tenure.beginGap();
         return timer;
     }
@@ -130,7 +121,7 @@ final class Job {
             timer.wokenUp();
         } else if (!tenure.isAdmitting()) {
             environment.calls().add(LeaderOnlyCalls.Outcome.SKIPPED);
-        } else if (!isRecorded(timer)) {
+        } else if (!planner.isRecorded(timer)) {
             return CompletableFuture.completedFuture(unrecordedRun(timer));
         }
         CompletableFuture<@Nullable Run> claim = timer.awaitClaim();
@@ -149,7 +140,7 @@ final class Job {
         if (admission == null) {
             return null;
         }
-        Claim claim = claim(timer, Trigger.SCHEDULE, timer.schedule().firedAt(tenure.now()), 1);
+        Claim claim = planner.claim(timer, Trigger.SCHEDULE, timer.schedule().firedAt(tenure.now()), 1);
         timer.ranUnrecorded(claim);
         return runs.add(new Run(this, timer, new Turn(tenure.token(), 0), claim, 0, admission));
     }
@@ -209,14 +200,14 @@ final class Job {
         JobRecord record = record();
         boolean writes = tenure.token() != 0
                 && environment.hasRecords()
-                && (!record.isEmpty() || timers.stream().anyMatch(this::isRecorded));
-        if ((writes && (adopt(record) || adjust(record))) || runs.writeResult()) {
+                && (!record.isEmpty() || timers.stream().anyMatch(planner::isRecorded));
+        if ((writes && (adoption.adopt(record) || planner.adjust(record))) || runs.writeResult()) {
             return;
         }
         for (JobTimer timer : timers) {
             JobCommand.Start start =
                     writes && tenure.isAdmitting() && record.turn().token() == tenure.token()
-                            ? nextStart(timer, record)
+                            ? planner.nextStart(timer, record)
                             : null;
             if (start == null) {
                 timer.nothingClaimed();
@@ -247,119 +238,6 @@ final class Job {
         }
     }
 
-    private boolean adopt(JobRecord record) {
-        long token = tenure.token();
-        boolean isCurrent = record.turn().token() == token
-                && !timersChanged
-                && Math.abs(tenure.now() - record.lastSeen()) < CONFIRM_MILLIS;
-        if (isServedElsewhere(record) || isCurrent || timers.isEmpty() || !tenure.isAdmitting()) {
-            return false;
-        }
-        List<Declared> schedules = timers.stream()
-                .filter(this::isRecorded)
-                .map(timer -> timer.declare(record, situation(timer, record), tenure.isColdStart()))
-                .toList();
-        timersChanged = false;
-        writer.write(
-                new JobCommand.Adopt(
-                        writer.nextTurn(token), record.turn(), tenure.now(), options.rerunInterrupted(), schedules),
-                result -> {
-                    if (result == Result.ACCEPTED) {
-                        tenure.adopted();
-                        journal.adopted(record, token);
-                    } else {
-                        timersChanged = true;
-                    }
-                });
-        return true;
-    }
-
-    /** While a deployment changes the job's name attribute, two leaderships declare it. The higher token serves it while it can. */
-    private boolean isServedElsewhere(JobRecord record) {
-        boolean isForeign = record.turn().token() > tenure.token();
-        boolean isNeglected = isForeign
-                && timers.stream()
-                        .anyMatch(timer -> nextStart(timer, record) != null
-                                || (isRecorded(timer)
-                                        && record.schedule(timer.schedule().key()) == null));
-        neglectedSince = isNeglected ? Math.min(neglectedSince, tenure.now()) : Schedule.NEVER;
-        return isForeign && tenure.now() - neglectedSince < TAKEOVER_MILLIS;
-    }
-
-    private boolean adjust(JobRecord record) {
-        for (JobTimer timer : timers) {
-            ScheduleRecord schedule = record.schedule(timer.schedule().key());
-            if (schedule == null || record.turn().token() != tenure.token() || timer.hasUnstarted()) {
-                continue;
-            }
-            Adjustment adjustment = adjustment(timer, record, schedule);
-            if (adjustment != null) {
-                long time = timer.schedule().nextTime(schedule);
-                long now = tenure.now();
-                JobCommand advance = new JobCommand.Advance(
-                        writer.nextTurn(tenure.token()),
-                        schedule.key(),
-                        schedule.cursor(),
-                        adjustment.cursor(),
-                        adjustment.deferredUntil(),
-                        adjustment.missed(),
-                        adjustment.skipped());
-                writer.write(advance, result -> {
-                    if (result == Result.ACCEPTED) {
-                        journal.adjusted(adjustment, time, now, environment.gracePeriod());
-                    }
-                });
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** A time that two cron schedules of the job share runs once. */
-    private @Nullable Adjustment adjustment(JobTimer timer, JobRecord record, ScheduleRecord schedule) {
-        long time = timer.schedule().nextTime(schedule);
-        boolean hasRun = schedule.cron()
-                && time <= tenure.now()
-                && record.runs().stream()
-                        .anyMatch(
-                                run -> run.claim().isScheduled() && run.claim().scheduledAt() == time);
-        return hasRun ? Adjustment.moveTo(time) : timer.schedule().adjustment(schedule, situation(timer, record));
-    }
-
-    /** What this timer could start now, without its turn. Reruns and requested runs wait until the job is idle. */
-    private JobCommand.@Nullable Start nextStart(JobTimer timer, JobRecord record) {
-        if (timer.isOccupied() || timer.hasUnstarted() || timer.isCancelled()) {
-            return null;
-        }
-        Turn unassigned = new Turn(0, 0);
-        RunRecord rerun = record.paused() ? null : record.pendingRerun();
-        if (timer == timers.get(0) && runs.isIdle()) {
-            if (rerun != null) {
-                Claim interrupted = rerun.claim();
-                Claim again = claim(timer, Trigger.RERUN, interrupted.scheduledAt(), interrupted.attempt() + 1);
-                return new JobCommand.Start(unassigned, again, 0, 0);
-            }
-            if (record.runRequested()) {
-                return new JobCommand.Start(unassigned, claim(timer, Trigger.MANUAL, manualTime(record), 1), 0, 0);
-            }
-        }
-        ScheduleRecord schedule = record.schedule(timer.schedule().key());
-        Due due = schedule == null || record.paused() ? null : timer.schedule().due(schedule, situation(timer, record));
-        return schedule == null || due == null
-                ? null
-                : new JobCommand.Start(
-                        unassigned, claim(timer, due.trigger(), due.time(), 1), schedule.cursor(), due.nextCursor());
-    }
-
-    /** A time identifies a run, so a requested run takes neither a whole second, which cron may use, nor the time of another run. */
-    private long manualTime(JobRecord record) {
-        return LongStream.iterate(tenure.now(), time -> time + 1)
-                .filter(time -> time % 1000 != 0
-                        && record.runs().stream().noneMatch(run -> run.claim().scheduledAt() == time))
-                .findFirst()
-                .orElseThrow();
-    }
-
     private boolean claim(JobTimer timer, JobCommand.Start start) {
         Admission admission = tenure.admit();
         if (admission == null) {
@@ -384,18 +262,6 @@ final class Job {
         return true;
     }
 
-    private Claim claim(JobTimer timer, Trigger trigger, long time, int attempt) {
-        return new Claim(timer.schedule().key(), trigger, time, tenure.now(), tenure.pid(), attempt);
-    }
-
-    private Schedule.Situation situation(JobTimer timer, JobRecord record) {
-        return timer.situation(tenure, record, environment.gracePeriod().toMillis(), options.catchUp());
-    }
-
-    private boolean isRecorded(JobTimer timer) {
-        return timer.schedule().isRecorded() && environment.hasRecords();
-    }
-
     JobRecord record() {
         return environment.records().record(name());
     }
@@ -408,25 +274,6 @@ final class Job {
     }
 
     synchronized JobStatus status() {
-        JobRecord record = record();
-        List<RunRecord> latest = new ArrayList<>(record.runs());
-        if (latest.addAll(runs.unrecorded(tenure.token()))) {
-            latest.sort(Comparator.comparingLong(run -> run.claim().startedAt()));
-        }
-        long next = Schedule.NEVER;
-        for (JobTimer timer : timers) {
-            ScheduleRecord schedule = record.schedule(timer.schedule().key());
-            next = Math.min(
-                    next, schedule == null ? Schedule.NEVER : timer.schedule().nextTime(schedule));
-        }
-        return JobStatus.of(
-                name(),
-                options.leadership().isEmpty() ? null : options.leadership(),
-                timers.stream().map(timer -> timer.schedule().key()).toList(),
-                timers.stream().anyMatch(this::isRecorded),
-                record,
-                latest,
-                next,
-                clock.millis());
+        return report.status(record(), timers, clock.millis());
     }
 }
