@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.apply.FeatureLevelAware;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.log.Command;
@@ -85,6 +86,7 @@ final class SimulatedCluster {
 
     byte[] apply(byte[] command) {
         appends++;
+        ((FeatureLevelAware) machine).setFeatureLevel(featureLevel);
         return machine.apply(++index, new Command(new ProposalId(1, 1, index), index, 0, command));
     }
 

@@ -32,9 +32,49 @@ public sealed interface JobCommand {
     /** Undoes a claim whose run surely did not start, and moves its schedule's cursor back. */
     record Return(Turn turn, Turn run, long cursor) implements JobCommand {}
 
-    /** Moves a cursor without a run. */
-    record Advance(Turn turn, String schedule, long from, long to, long deferredUntil, long missed, long skipped)
-            implements JobCommand {}
+    /**
+     * Moves a cursor without a run.
+     *
+     * @param passed the times that it passes over, for the history
+     */
+    record Advance(
+            Turn turn,
+            String schedule,
+            long from,
+            long to,
+            long deferredUntil,
+            long missed,
+            long skipped,
+            @Nullable PassedTimes passed)
+            implements JobCommand {
+
+        public Advance {
+            passed = passed == null ? null : passed.of(schedule);
+        }
+
+        /** Creates a command that only counts the times. */
+        public Advance(Turn turn, String schedule, long from, long to, long deferredUntil, long missed, long skipped) {
+            this(turn, schedule, from, to, deferredUntil, missed, skipped, null);
+        }
+
+        /** Creates a command that counts the times as missed or skipped according to their reason. */
+        public Advance(
+                Turn turn, String schedule, long from, long to, long deferredUntil, @Nullable PassedTimes passed) {
+            this(
+                    turn,
+                    schedule,
+                    from,
+                    to,
+                    deferredUntil,
+                    passed != null && passed.reason().isMissed() ? passed.count() : 0,
+                    passed != null && !passed.reason().isMissed() ? passed.count() : 0,
+                    passed);
+        }
+
+        Advance over(@Nullable PassedTimes times) {
+            return new Advance(turn, schedule, from, to, deferredUntil, missed, skipped, times);
+        }
+    }
 
     /** Reports the result of a run. Accepted from a former leader too, because only it knows the result. */
     record Finish(
@@ -49,6 +89,12 @@ public sealed interface JobCommand {
 
     /** An operator asks for one run. */
     record RequestRun(long now) implements JobCommand {}
+
+    /** An operator asks to run a failed or passed time. Requires feature level 3. */
+    record RequestRerun(long time) implements JobCommand {}
+
+    /** An operator asks to stop these runs. Accepted if one of them is still in progress. Requires feature level 3. */
+    record Cancel(List<Turn> runs) implements JobCommand {}
 
     /** Deletes the record, unless a leader has declared the job since {@code lastSeen}. */
     record Remove(long lastSeen) implements JobCommand {}

@@ -1,11 +1,14 @@
 package io.omnipaxos.service.job;
 
+import io.omnipaxos.apply.Services;
 import io.omnipaxos.service.job.JobCommand.Adopt;
 import io.omnipaxos.service.job.JobCommand.Advance;
+import io.omnipaxos.service.job.JobCommand.Cancel;
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobCommand.Finish;
 import io.omnipaxos.service.job.JobCommand.Pause;
 import io.omnipaxos.service.job.JobCommand.Remove;
+import io.omnipaxos.service.job.JobCommand.RequestRerun;
 import io.omnipaxos.service.job.JobCommand.RequestRun;
 import io.omnipaxos.service.job.JobCommand.Return;
 import io.omnipaxos.service.job.JobCommand.Start;
@@ -20,15 +23,11 @@ import org.jspecify.annotations.Nullable;
 /** Applies one command to a working copy of a job's record. These rules alone keep a cron time from starting twice. */
 final class JobRules {
 
-    /** How many ended runs are kept. */
-    static final int HISTORY = 10;
-
-    /** How many runs are kept if they overlap, or wait for a rerun. */
-    static final int MAX_RUNS = 100;
-
     private final JobRecord before;
     private final List<ScheduleRecord> schedules;
     private final List<RunRecord> runs;
+    private final List<PassedTimes> passedTimes;
+    private final List<Long> requestedReruns;
     private Turn turn;
     private long lastSeen;
     private boolean paused;
@@ -39,6 +38,8 @@ final class JobRules {
         this.before = before;
         this.schedules = new ArrayList<>(before.schedules());
         this.runs = new ArrayList<>(before.runs());
+        this.passedTimes = new ArrayList<>(before.passedTimes());
+        this.requestedReruns = new ArrayList<>(before.requestedReruns());
         this.turn = before.turn();
         this.lastSeen = before.lastSeen();
         this.paused = before.paused();
@@ -47,12 +48,12 @@ final class JobRules {
     }
 
     /** Returns the next record, {@link JobRecord#EMPTY} if it is deleted, or null if the command is refused. */
-    static @Nullable JobRecord apply(JobRecord record, JobCommand command) {
+    static @Nullable JobRecord apply(JobRecord record, JobCommand command, int featureLevel) {
         if (command instanceof Remove remove) {
             return record.lastSeen() == remove.lastSeen() ? JobRecord.EMPTY : null;
         }
         JobRules rules = new JobRules(record);
-        return rules.accepts(command) ? rules.result() : null;
+        return rules.accepts(command) ? rules.result(featureLevel) : null;
     }
 
     private boolean accepts(JobCommand command) {
@@ -66,6 +67,10 @@ final class JobRules {
             return takeTurn(advance.turn()) && advance(advance);
         } else if (command instanceof Finish finish) {
             return finish(finish);
+        } else if (command instanceof RequestRerun request) {
+            return requestRerun(request.time());
+        } else if (command instanceof Cancel cancel) {
+            return cancel(cancel);
         } else if (command instanceof Pause pause) {
             paused = pause.paused();
             lastSeen = pause.now();
@@ -136,6 +141,10 @@ final class JobRules {
                 return false;
             }
             runRequested = false;
+        } else if (claim.trigger() == Trigger.MANUAL_RERUN) {
+            if (!requestedReruns.remove(Long.valueOf(claim.scheduledAt()))) {
+                return false;
+            }
         } else if (paused) {
             return false;
         } else if (claim.trigger() == Trigger.RERUN) {
@@ -176,10 +185,33 @@ final class JobRules {
         return index >= 0;
     }
 
+    /** The time counts as started from now on, so that no schedule starts it too if its cursor moves back. */
+    private boolean requestRerun(long time) {
+        if (before.rerunState(time) != RerunState.POSSIBLE) {
+            return false;
+        }
+        requestedReruns.add(time);
+        schedules.replaceAll(schedule -> schedule.cron()
+                ? schedule.movedTo(schedule.cursor(), schedule.started().plusPast(time, schedule.cursor()))
+                : schedule);
+        return true;
+    }
+
+    private boolean cancel(Cancel cancel) {
+        Predicate<RunRecord> concerned = run -> run.isRunning() && cancel.runs().contains(run.id());
+        runs.replaceAll(run -> concerned.test(run) ? run.withCancelRequested() : run);
+        return indexOf(concerned) >= 0;
+    }
+
     /** Also accepted if the claim is not there: taking the turn keeps it from arriving later. */
     private boolean undo(Return returned) {
         int index = indexOf(run -> run.isRunning() && run.id().equals(returned.run()));
         if (index < 0) {
+            return true;
+        }
+        if (runs.get(index).cancelRequested()) {
+            // Returning the time would start the run that the operator has cancelled.
+            replace(index, runs.get(index).ended(Outcome.CANCELLED, 0, null, false));
             return true;
         }
         Claim claim = runs.remove(index).claim();
@@ -187,6 +219,8 @@ final class JobRules {
         ScheduleRecord schedule = before.schedule(claim.schedule());
         if (claim.trigger() == Trigger.MANUAL) {
             runRequested = true;
+        } else if (claim.trigger() == Trigger.MANUAL_RERUN) {
+            requestedReruns.add(0, claim.scheduledAt());
         } else if (claim.trigger() == Trigger.RERUN) {
             markRerun(claim, true);
         } else if (schedule != null) {
@@ -207,6 +241,10 @@ final class JobRules {
                 new ScheduleRecord(
                         schedule.key(), schedule.cron(), advance.to(), advance.deferredUntil(), schedule.started()));
         totals = totals.plus(0, 0, advance.missed(), advance.skipped());
+        PassedTimes passed = advance.passed();
+        if (passed != null && passed.count() > 0) {
+            JobHistory.addPassed(passedTimes, passed, schedule);
+        }
         return true;
     }
 
@@ -247,11 +285,16 @@ final class JobRules {
         return -1;
     }
 
-    private JobRecord result() {
-        Predicate<RunRecord> settled = run -> !run.isRunning() && !run.rerunPending();
-        while (runs.stream().filter(settled).count() > HISTORY || runs.size() > MAX_RUNS) {
-            runs.remove(Math.max(0, indexOf(settled)));
+    private JobRecord result(int featureLevel) {
+        if (featureLevel < Services.OPERATIONS_LEVEL) {
+            JobHistory.trimRuns(runs, 0);
+            return new JobRecord(turn, lastSeen, paused, runRequested, schedules, runs, totals);
         }
-        return new JobRecord(turn, lastSeen, paused, runRequested, schedules, runs, totals);
+        // A run that was recorded as interrupted can report its success after an operator has asked to rerun it.
+        requestedReruns.removeIf(time ->
+                indexOf(run -> run.outcome() == Outcome.SUCCEEDED && run.claim().scheduledAt() == time) >= 0);
+        List<Long> madeUp = JobHistory.trim(runs, passedTimes, before.madeUpTimes());
+        return new JobRecord(
+                turn, lastSeen, paused, runRequested, schedules, runs, totals, passedTimes, requestedReruns, madeUp);
     }
 }

@@ -1,5 +1,6 @@
 package io.omnipaxos.service.job;
 
+import io.omnipaxos.apply.FeatureLevelAware;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.log.Command;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -25,13 +27,19 @@ public final class JobService implements Service {
     private volatile SortedMap<String, JobRecord> jobs = new ConcurrentSkipListMap<>();
 
     /**
-     * Appends a command for a job.
+     * Appends a command for a job, without the parts that the log's feature level cannot record. Never raises the level above 2.
      *
-     * @return completes with whether the command was accepted, once it is applied here; fails as {@link ServiceLog#append} does
+     * @return completes with whether the command was accepted, once it is applied here; fails as {@link ServiceLog#append} does, and
+     *     with {@link IllegalStateException} if the command has no form at the log's level
      */
     public static CompletableFuture<Boolean> append(ServiceLog log, String job, JobCommand command) {
-        return log.append(ID, JobCodec.encode(job, command))
-                .thenApply(committed -> committed.result()[0] == 1);
+        boolean reduced = log.featureLevel() < Services.OPERATIONS_LEVEL;
+        byte[] encoded = JobCodec.encode(job, reduced ? SecondLevel.reduce(command) : command);
+        if (reduced && JobCodec.requiredLevel(encoded) == Services.OPERATIONS_LEVEL) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("Rerunning and cancelling require feature level 3"));
+        }
+        return log.append(ID, encoded).thenApply(committed -> committed.result()[0] == 1);
     }
 
     /** The record of a job, {@link JobRecord#EMPTY} if it has none. */
@@ -60,12 +68,29 @@ public final class JobService implements Service {
     }
 
     @Override
+    public Map<Integer, String> laterFeatures() {
+        return Map.of(Services.OPERATIONS_LEVEL, "the full history, reruns and cancellation of jobs");
+    }
+
+    @Override
+    public int requiredLevel(byte[] command) {
+        return JobCodec.requiredLevel(command);
+    }
+
+    @Override
     public StateMachine start() {
         jobs = new ConcurrentSkipListMap<>();
         return new Machine();
     }
 
-    private final class Machine implements StateMachine {
+    private final class Machine implements StateMachine, FeatureLevelAware {
+
+        private int level = Services.SERVICES_LEVEL;
+
+        @Override
+        public void setFeatureLevel(int level) {
+            this.level = level;
+        }
 
         @Override
         public byte[] apply(long index, Command command) {
@@ -78,7 +103,7 @@ public final class JobService implements Service {
         }
 
         private boolean apply(String job, JobCommand command) {
-            JobRecord next = JobRules.apply(record(job), command);
+            JobRecord next = JobRules.apply(record(job), command, level);
             if (next != null && next.isEmpty()) {
                 jobs.remove(job);
             } else if (next != null) {
@@ -90,7 +115,8 @@ public final class JobService implements Service {
         @Override
         public Snapshot snapshot() {
             SortedMap<String, JobRecord> copy = new TreeMap<>(jobs);
-            return target -> JobCodec.writeSnapshot(copy, new DataOutputStream(target));
+            int levelOfCopy = level;
+            return target -> JobCodec.writeSnapshot(copy, levelOfCopy, new DataOutputStream(target));
         }
 
         @Override

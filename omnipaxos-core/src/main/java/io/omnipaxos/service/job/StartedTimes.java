@@ -43,6 +43,19 @@ public record StartedTimes(List<Range> ranges) {
     }
 
     StartedTimes plus(Range added) {
+        return plus(added, added.last());
+    }
+
+    /** Adds a time that lies before the schedule's cursor. */
+    StartedTimes plusPast(long time, long cursor) {
+        long present = ranges.stream()
+                .filter(range -> range.first() <= cursor)
+                .mapToLong(Range::last)
+                .reduce(time, Math::max);
+        return plus(new Range(time, time), present);
+    }
+
+    private StartedTimes plus(Range added, long present) {
         List<Range> all = new ArrayList<>(ranges);
         all.add(added);
         all.sort(Comparator.comparingLong(Range::first));
@@ -57,7 +70,7 @@ public record StartedTimes(List<Range> ranges) {
             }
         }
         while (merged.size() > MAX_RANGES) {
-            closeSmallestGap(merged, added.last());
+            closeSmallestGap(merged, present);
         }
         return new StartedTimes(merged);
     }

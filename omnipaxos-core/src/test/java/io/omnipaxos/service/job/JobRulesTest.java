@@ -139,7 +139,7 @@ class JobRulesTest {
                         accepted++;
                     }
                 }
-                assertThat(record.runs()).hasSizeLessThanOrEqualTo(JobRules.HISTORY);
+                assertThat(record.runs()).hasSizeLessThanOrEqualTo(JobHistory.RUNS);
             }
         }
         assertThat(accepted).isGreaterThan(5000);
@@ -198,7 +198,7 @@ class JobRulesTest {
     }
 
     private byte[] snapshot() {
-        return JobCodec.bytes(out -> JobCodec.writeSnapshot(new TreeMap<>(Map.of("job", record)), out));
+        return JobCodec.bytes(out -> JobCodec.writeSnapshot(new TreeMap<>(Map.of("job", record)), 2, out));
     }
 
     private static DataInputStream input(byte[] bytes) {
@@ -229,7 +229,7 @@ class JobRulesTest {
     }
 
     private boolean apply(JobCommand command) {
-        JobRecord next = JobRules.apply(record, command);
+        JobRecord next = JobRules.apply(record, command, 2);
         record = next == null ? record : next;
         return next != null;
     }

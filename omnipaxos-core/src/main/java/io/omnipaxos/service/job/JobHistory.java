@@ -1,0 +1,99 @@
+package io.omnipaxos.service.job;
+
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Decides which parts of a job's past stay in its record. */
+final class JobHistory {
+
+    /** How many ended runs are kept. */
+    static final int RUNS = 10;
+
+    /** How many runs are kept if they overlap, or wait for a rerun. */
+    static final int MAX_RUNS = 100;
+
+    /** How many of the latest failures are kept from level 3, however many runs follow them. */
+    static final int FAILURES = 3;
+
+    /** How many ranges of missed times are kept, and how many ranges of skipped times. */
+    static final int RANGES = 10;
+
+    static final int MAX_MADE_UP = 1000;
+
+    private JobHistory() {}
+
+    /** Removes the oldest settled runs, except for the given number of failures. */
+    static void trimRuns(List<RunRecord> runs, int failures) {
+        Predicate<RunRecord> settled = run -> !run.isRunning() && !run.rerunPending();
+        List<RunRecord> ended = runs.stream().filter(settled).toList();
+        List<RunRecord> keptFailures =
+                latest(ended.stream().filter(run -> run.outcome().isFailure()).toList(), failures);
+        ended.subList(0, Math.max(0, ended.size() - RUNS)).stream()
+                .filter(run -> !keptFailures.contains(run))
+                .forEach(runs::remove);
+        while (runs.size() > MAX_RUNS) {
+            runs.remove(runs.stream()
+                    .filter(settled.and(run -> !keptFailures.contains(run)))
+                    .findFirst()
+                    .orElse(runs.get(0)));
+        }
+    }
+
+    /** Adds times, or extends the schedule's latest range with them. Skipped times never displace missed ones. */
+    static void addPassed(List<PassedTimes> passed, PassedTimes added, ScheduleRecord schedule) {
+        PassedTimes previous = passed.stream()
+                .filter(times -> times.schedule().equals(schedule.key()))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+        if (previous != null && continues(previous, added, schedule)) {
+            passed.remove(previous);
+            passed.add(new PassedTimes(
+                    previous.first(), added.last(), previous.count() + added.count(), added.reason(), schedule.key()));
+            return;
+        }
+        passed.add(added);
+        List<PassedTimes> sameKind = passed.stream()
+                .filter(times -> times.reason().isMissed() == added.reason().isMissed())
+                .toList();
+        if (sameKind.size() > RANGES) {
+            passed.remove(sameKind.get(0));
+        }
+    }
+
+    private static boolean continues(PassedTimes previous, PassedTimes added, ScheduleRecord schedule) {
+        return schedule.cron()
+                && previous.reason() == added.reason()
+                && previous.last() < added.first()
+                && schedule.started().ranges().stream()
+                        .noneMatch(range -> range.last() > previous.last() && range.first() < added.first());
+    }
+
+    /**
+     * Trims the runs as from level 3, and returns the made-up times. A failure or a passed time can stay longer than the run that
+     * made it up, and must not be rerun then.
+     */
+    static List<Long> trim(List<RunRecord> runs, List<PassedTimes> passed, List<Long> madeUpBefore) {
+        SortedSet<Long> madeUp = new TreeSet<>(madeUpBefore);
+        runs.stream()
+                .filter(run -> run.outcome() == Outcome.SUCCEEDED)
+                .forEach(run -> madeUp.add(run.claim().scheduledAt()));
+        trimRuns(runs, FAILURES);
+        while (true) {
+            madeUp.removeIf(time -> passed.stream().noneMatch(times -> times.spans(time))
+                    && runs.stream()
+                            .noneMatch(run -> run.claim().scheduledAt() == time && run.outcome() != Outcome.SUCCEEDED));
+            if (madeUp.size() <= MAX_MADE_UP) {
+                return new ArrayList<>(madeUp);
+            }
+            passed.remove(0);
+        }
+    }
+
+    private static <T> List<T> latest(List<T> all, int count) {
+        return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+}

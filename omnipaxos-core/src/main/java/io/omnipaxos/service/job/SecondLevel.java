@@ -1,0 +1,34 @@
+package io.omnipaxos.service.job;
+
+import io.omnipaxos.service.job.JobCommand.Advance;
+import io.omnipaxos.service.job.JobCommand.Finish;
+import io.omnipaxos.service.job.JobCommand.Start;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+
+/** Reduces commands to what feature level 2 can record, so that a job never raises the level. */
+final class SecondLevel {
+
+    private SecondLevel() {}
+
+    /** Returns the command without the parts of level 3. A rerun and a cancellation have no such form, and are returned as they are. */
+    static JobCommand reduce(JobCommand command) {
+        if (command instanceof Start start) {
+            return new Start(start.turn(), start.claim().onHost(null), start.from(), start.to());
+        } else if (command instanceof Advance advance) {
+            return advance.over(null);
+        } else if (command instanceof Finish finish) {
+            return switch (finish.outcome()) {
+                case TIMED_OUT -> reduce(finish, Outcome.FAILED, "Timed out");
+                case CANCELLED -> reduce(finish, Outcome.FAILED, "Cancelled");
+                case SKIPPED -> reduce(finish, Outcome.SUCCEEDED, "Skipped");
+                case RUNNING, SUCCEEDED, FAILED, INTERRUPTED -> finish;
+            };
+        }
+        return command;
+    }
+
+    private static Finish reduce(Finish finish, Outcome outcome, String label) {
+        String error = finish.error() == null ? label : label + ": " + finish.error();
+        return new Finish(finish.run(), outcome, finish.durationMillis(), error, finish.rerunInterrupted());
+    }
+}
