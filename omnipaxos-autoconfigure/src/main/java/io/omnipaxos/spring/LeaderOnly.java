@@ -55,6 +55,15 @@ public @interface LeaderOnly {
     boolean rerunInterrupted() default false;
 
     /**
+     * For a {@code @Scheduled} method, how long a run may take, such as {@code 30m} or {@code PT30M}. May be a placeholder. Defaults
+     * to the timeout of the class, and then to {@code omnipaxos.scheduling.timeout}. {@code 0} means no timeout.
+     *
+     * <p>At the timeout, the run is interrupted or cancelled, and recorded as timed out. If it still runs after the drain timeout,
+     * its leadership continues with a higher token, so that fencing refuses the run's writes, and the schedule continues.
+     */
+    String timeout() default "";
+
+    /**
      * Whether the method's JDBC and JPA transactions are fenced: none commits once a later leader has begun a fenced transaction,
      * and the caller gets a {@link StaleTokenException} instead. The own transaction of a {@code @Scheduled @Transactional} method
      * also commits at most once for each scheduled time. Needs the table {@code omnipaxos_fence}.

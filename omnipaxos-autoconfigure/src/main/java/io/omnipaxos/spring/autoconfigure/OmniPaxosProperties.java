@@ -330,10 +330,22 @@ public record OmniPaxosProperties(
      * @param recordRuns Whether runs are claimed in the log. If false, each node only follows its own timer. Defaults to true,
      *     except in tests with TestLeadership.
      * @param gracePeriod How long after a cron time the next leader still runs it, not counting the drain.
+     * @param timeout How long a run may take, unless its annotation sets a timeout. Defaults to no timeout, as does zero.
      */
     public record Scheduling(
             @Nullable Boolean recordRuns,
-            @DefaultValue("1m") Duration gracePeriod) {}
+            @DefaultValue("1m") Duration gracePeriod,
+            @Nullable Duration timeout) {
+
+        /** Binds all properties. */
+        @ConstructorBinding
+        public Scheduling {}
+
+        /** Takes the properties of release 0.3.0, without a timeout. */
+        public Scheduling(@Nullable Boolean recordRuns, Duration gracePeriod) {
+            this(recordRuns, gracePeriod, null);
+        }
+    }
 
     /**
      * Lease that covers all names and locks of this process.

@@ -43,6 +43,7 @@ final class PropertyChecks {
         checkStepAside();
         checkMapLimits();
         checkGracePeriod();
+        checkJobTimeout();
         checkFencing();
         new CoordinationChecks(settings, errors).run();
     }
@@ -53,6 +54,13 @@ final class PropertyChecks {
             reject(
                     "scheduling.gracePeriod",
                     "must be between 0s and 7d; write for example 1m, and use @LeaderOnly(catchUp = true) for older times");
+        }
+    }
+
+    private void checkJobTimeout() {
+        Duration timeout = properties.scheduling().timeout();
+        if (timeout != null && timeout.isNegative()) {
+            reject("scheduling.timeout", "must not be negative; write for example 30m, or 0 for no timeout");
         }
     }
 
