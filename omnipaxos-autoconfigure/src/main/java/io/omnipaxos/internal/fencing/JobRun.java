@@ -11,7 +11,7 @@ public interface JobRun {
     /** Whether the run is claimed in the log. Only then is its time stored. */
     boolean isRecorded();
 
-    /** Whether the job's record still has a run for a time, which may therefore be repeated. */
+    /** Whether the job's record still mentions a time, which may therefore be repeated. */
     boolean isOnRecord(long time);
 
     /** Fencing has refused a transaction of the run, or the outcome of its commit is unknown. A failure is then an interruption. */

@@ -51,7 +51,7 @@ final class Job {
         this.environment = environment;
         this.tenure = new JobLeadership(leadership, environment);
         this.writer = new JobWriter(this, environment);
-        this.journal = new JobJournal(options.name(), options.rerunInterrupted());
+        this.journal = new JobJournal(options.name(), options.rerunInterrupted(), environment.events());
         this.runs = new JobRuns(writer, journal, options.rerunInterrupted());
         this.planner = new JobPlanner(options, environment, tenure, writer, journal, runs, timers);
         this.adoption = new JobAdoption(options, tenure, writer, journal, planner, timers);

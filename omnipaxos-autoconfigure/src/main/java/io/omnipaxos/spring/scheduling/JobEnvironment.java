@@ -2,6 +2,7 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.node.ServiceLog;
 import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import java.time.Duration;
@@ -24,7 +25,19 @@ record JobEnvironment(
         Executor executor,
         CompletableFuture<Boolean> levelSettled,
         Duration tick,
-        Duration gracePeriod) {
+        Duration gracePeriod,
+        JobEvents events) {
+
+    JobEnvironment(
+            ServiceLog log,
+            JobService records,
+            LeaderOnlyCalls calls,
+            Executor executor,
+            CompletableFuture<Boolean> levelSettled,
+            Duration tick,
+            Duration gracePeriod) {
+        this(log, records, calls, executor, levelSettled, tick, gracePeriod, new JobEvents(records));
+    }
 
     /** Whether the cluster's feature level has run records. Appending below it would raise the level and end rollbacks. */
     boolean hasRecords() {
@@ -40,8 +53,17 @@ record JobEnvironment(
 
     /** Commands carry their token themselves, so they must not take that of the calling thread. */
     CompletableFuture<Boolean> append(String job, JobCommand command) {
+        JobRecord before = records.record(job);
+        events.confirm(job);
         return CompletableFuture.completedFuture(command)
-                .thenComposeAsync(next -> JobService.append(log, job, next), executor);
+                .thenComposeAsync(next -> JobService.append(log, job, next), executor)
+                .whenComplete((accepted, failure) -> {
+                    if (failure != null) {
+                        events.outcomeUnknown(job, command, before);
+                    } else if (accepted) {
+                        events.accepted(job, command, before);
+                    }
+                });
     }
 
     /** Does nothing after shutdown; the next leader then records what is left. */

@@ -24,10 +24,12 @@ final class JobJournal {
 
     private final String job;
     private final boolean rerunInterrupted;
+    private final JobEvents events;
     private final AtomicLongArray counts = new AtomicLongArray(Event.values().length);
     private final List<RunRecord> unrecorded = new ArrayList<>();
 
-    JobJournal(String job, boolean rerunInterrupted) {
+    JobJournal(String job, boolean rerunInterrupted, JobEvents events) {
+        this.events = events;
         this.job = job;
         this.rerunInterrupted = rerunInterrupted;
     }
@@ -90,17 +92,30 @@ final class JobJournal {
 
     /** @param alreadyRecorded whether a later leader has already recorded the run as interrupted */
     void ended(Claim claim, Outcome outcome, boolean alreadyRecorded) {
-        if (outcome != Outcome.INTERRUPTED) {
-            add(outcome == Outcome.SUCCEEDED ? Event.SUCCEEDED : Event.FAILED, 1);
-        } else if (!alreadyRecorded) {
-            interrupted(claim);
+        switch (outcome) {
+            case SUCCEEDED -> add(Event.SUCCEEDED, 1);
+            case FAILED -> add(Event.FAILED, 1);
+            case TIMED_OUT -> add(Event.TIMED_OUT, 1);
+            case CANCELLED -> add(Event.CANCELLED, 1);
+            case SKIPPED -> add(Event.SKIPPED, 1);
+            case INTERRUPTED -> {
+                if (!alreadyRecorded) {
+                    interrupted(claim);
+                }
+            }
+            case RUNNING -> throw new IllegalArgumentException("The run has not ended");
         }
     }
 
     void remember(RunRecord run) {
+        events.unrecordedRunEnded(job, run);
         unrecorded.add(run);
         if (unrecorded.size() > MAX_UNRECORDED) {
-            unrecorded.remove(0);
+            boolean oldestIsLastFailure = unrecorded.get(0).outcome().isFailure()
+                    && unrecorded.stream()
+                            .skip(1)
+                            .noneMatch(later -> later.outcome().isFailure());
+            unrecorded.remove(oldestIsLastFailure ? 1 : 0);
         }
     }
 

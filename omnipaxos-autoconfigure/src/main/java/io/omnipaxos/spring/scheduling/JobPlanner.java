@@ -7,6 +7,7 @@ import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
 import io.omnipaxos.service.job.Turn;
+import io.omnipaxos.spring.binding.PodName;
 import io.omnipaxos.spring.scheduling.JobWriter.Result;
 import io.omnipaxos.spring.scheduling.Schedule.Adjustment;
 import io.omnipaxos.spring.scheduling.Schedule.Due;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which time of a job starts next, and which times are passed over. Guarded by the job. */
 final class JobPlanner {
+
+    private static final String HOST = PodName.hostName();
 
     private final JobOptions options;
     private final JobEnvironment environment;
@@ -96,6 +99,10 @@ final class JobPlanner {
                 Claim again = claim(timer, Trigger.RERUN, interrupted.scheduledAt(), interrupted.attempt() + 1);
                 return new JobCommand.Start(unassigned, again, 0, 0);
             }
+            if (!record.requestedReruns().isEmpty()) {
+                long time = record.requestedReruns().get(0);
+                return new JobCommand.Start(unassigned, claim(timer, Trigger.MANUAL_RERUN, time, 1), 0, 0);
+            }
             if (record.runRequested()) {
                 return new JobCommand.Start(unassigned, claim(timer, Trigger.MANUAL, manualTime(record), 1), 0, 0);
             }
@@ -118,7 +125,7 @@ final class JobPlanner {
     }
 
     Claim claim(JobTimer timer, Trigger trigger, long time, int attempt) {
-        return new Claim(timer.schedule().key(), trigger, time, tenure.now(), tenure.pid(), attempt);
+        return new Claim(timer.schedule().key(), trigger, time, tenure.now(), tenure.pid(), attempt, HOST);
     }
 
     Schedule.Situation situation(JobTimer timer, JobRecord record) {

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobRuns {
 
-    private static final int MAX_ERROR_LENGTH = 300;
-
     private final JobWriter writer;
     private final JobJournal journal;
     private final boolean rerunInterrupted;
@@ -90,7 +88,7 @@ final class JobRuns {
 
     private void record(Run run, Outcome outcome, Duration duration, @Nullable Throwable failure, boolean superseded) {
         active.remove(run);
-        String error = failure == null ? null : describe(failure);
+        String error = failure == null ? null : FailureText.of(failure);
         journal.ended(run.claim(), outcome, superseded);
         if (run.isRecorded()) {
             finished.add(new Finished(
@@ -100,12 +98,6 @@ final class JobRuns {
                     RunRecord.running(run.id(), run.claim()).ended(outcome, duration.toMillis(), error, false));
             run.closeAdmission();
         }
-    }
-
-    private static String describe(Throwable failure) {
-        StringBuilder text = new StringBuilder();
-        failure.toString().codePoints().limit(MAX_ERROR_LENGTH).forEach(text::appendCodePoint);
-        return text.toString();
     }
 
     /** Returns whether there was a claim to return. */

@@ -4,14 +4,13 @@ import io.omnipaxos.internal.fencing.JobRun;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
-import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.Turn;
 import io.omnipaxos.spring.guard.CallObserver;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,9 +85,8 @@ final class Run implements CallObserver, JobRun {
     /** A record without this run proves nothing, because the node may be replaying its log after a restart. */
     @Override
     public boolean isOnRecord(long time) {
-        List<RunRecord> runs = job.record().runs();
-        return runs.stream().noneMatch(run -> run.id().equals(id))
-                || runs.stream().anyMatch(run -> run.claim().scheduledAt() == time);
+        JobRecord record = job.record();
+        return record.runs().stream().noneMatch(run -> run.id().equals(id)) || record.mentions(time);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.node.BeanLeadership;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +29,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationEventPublisherAware;
 
 /** The leader-only scheduled jobs of the cluster: their status, and the operations of the endpoint. Works on any node. Thread-safe. */
-public final class ScheduledJobs implements AutoCloseable {
+public final class ScheduledJobs implements ApplicationEventPublisherAware, AutoCloseable {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
@@ -50,6 +53,7 @@ public final class ScheduledJobs implements AutoCloseable {
     private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
     private volatile Clock clock = Clock.systemUTC();
+    private volatile @Nullable JobEventPublisher publisher;
     private long ticks;
 
     /** What the meters count, on the node where it happens. */
@@ -58,7 +62,9 @@ public final class ScheduledJobs implements AutoCloseable {
         FAILED,
         INTERRUPTED,
         MISSED,
-        SKIPPED
+        SKIPPED,
+        TIMED_OUT,
+        CANCELLED
     }
 
     /** Starts no thread until the first job is scheduled. */
@@ -80,6 +86,13 @@ public final class ScheduledJobs implements AutoCloseable {
         this.ticker = null;
         this.environment = environment;
         this.leaderships = new LeadershipResolver(() -> leadership, () -> leaderships);
+    }
+
+    @Override
+    public void setApplicationEventPublisher(ApplicationEventPublisher applicationEventPublisher) {
+        JobEventPublisher created = new JobEventPublisher(applicationEventPublisher);
+        publisher = created;
+        environment.events().sendTo(created::publish);
     }
 
     /** The jobs that this node declares and those that have a record, by name. */
@@ -131,6 +144,34 @@ public final class ScheduledJobs implements AutoCloseable {
         return operate(name, new JobCommand.Pause(false, clock.millis()), "resumed");
     }
 
+    /**
+     * Asks the job's leader to run a time again that has failed, timed out, or was cancelled, interrupted, missed or skipped. The
+     * run has that {@linkplain ScheduledRun#scheduledTime() scheduled time}, and starts once the job is idle, even if it is paused.
+     * Requests for the same time that arrive before it starts are merged.
+     *
+     * @return completes when the request is committed; fails with {@link IllegalArgumentException} for an unknown job or a time
+     *     that is not in its history, {@link IllegalStateException} if a run for the time has succeeded or is in progress, or below
+     *     feature level 3, or {@link io.omnipaxos.node.AppendException}
+     */
+    public CompletableFuture<Void> rerun(String name, Instant scheduledTime) {
+        return find(name).isEmpty() ? unknownJob() : new JobInterventions(environment).rerun(name, scheduledTime);
+    }
+
+    /**
+     * Asks the job's leader to stop the runs that are in progress, as a timeout does. The schedule continues.
+     *
+     * @return completes when the request is committed; fails with {@link IllegalArgumentException} for an unknown job,
+     *     {@link IllegalStateException} if no run is in progress or below feature level 3, or
+     *     {@link io.omnipaxos.node.AppendException}
+     */
+    public CompletableFuture<Void> cancel(String name) {
+        return find(name).isEmpty() ? unknownJob() : new JobInterventions(environment).cancel(name);
+    }
+
+    private static CompletableFuture<Void> unknownJob() {
+        return CompletableFuture.failedFuture(new IllegalArgumentException("There is no job with this name"));
+    }
+
     /** Whether the cluster's feature level allows to run, pause and resume jobs. */
     public boolean isOperable() {
         return environment.hasRecords();
@@ -138,7 +179,7 @@ public final class ScheduledJobs implements AutoCloseable {
 
     private CompletableFuture<Void> operate(String name, JobCommand command, String effect) {
         if (find(name).isEmpty()) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException("There is no job with this name"));
+            return unknownJob();
         }
         if (!isOperable()) {
             return CompletableFuture.failedFuture(new IllegalStateException("Operating jobs requires feature level "
@@ -189,6 +230,7 @@ public final class ScheduledJobs implements AutoCloseable {
         if (environment.hasRecords()) {
             environment.levelSettled().complete(true);
         }
+        environment.events().confirm();
         List<Job> waiting = new ArrayList<>();
         for (Job job : jobs.values()) {
             try {
@@ -223,6 +265,10 @@ public final class ScheduledJobs implements AutoCloseable {
     public void close() {
         if (ticker != null) {
             ticker.shutdown();
+        }
+        JobEventPublisher events = publisher;
+        if (events != null) {
+            events.close();
         }
     }
 }

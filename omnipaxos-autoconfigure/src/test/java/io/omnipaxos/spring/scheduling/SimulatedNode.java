@@ -83,9 +83,11 @@ final class SimulatedNode implements Leadership {
         this.cluster = cluster;
         this.pid = pid;
         this.admissions = new Admissions(() -> NOW, () -> Admissions.refusal(pid, null));
-        ServiceLog log = stub(
-                ServiceLog.class,
-                (method, arguments) -> method.equals("append") ? append((byte[]) arguments[1]) : cluster.featureLevel);
+        ServiceLog log = stub(ServiceLog.class, (method, arguments) -> switch (method) {
+            case "append" -> append((byte[]) arguments[1]);
+            case "readBarrier" -> CompletableFuture.completedFuture(0L);
+            default -> cluster.featureLevel;
+        });
         this.jobs = new ScheduledJobs(
                 new JobEnvironment(
                         log,

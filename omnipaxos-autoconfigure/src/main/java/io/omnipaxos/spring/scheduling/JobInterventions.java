@@ -1,0 +1,148 @@
+package io.omnipaxos.spring.scheduling;
+
+import io.omnipaxos.apply.Services;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.RerunState;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.Turn;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.scheduling.support.CronExpression;
+
+/** Requests a rerun or a cancellation, or explains why the record does not allow it. Needs only the record, not the job's code. */
+final class JobInterventions {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    /** The key of a {@link CronSchedule}, which is part of the stored format. */
+    private static final Pattern CRON_KEY = Pattern.compile("cron (.+) \\((.+)\\)");
+
+    private static final int MAX_SUGGESTED = 5;
+
+    private final JobEnvironment environment;
+
+    JobInterventions(JobEnvironment environment) {
+        this.environment = environment;
+    }
+
+    CompletableFuture<Void> rerun(String job, Instant time) {
+        return currentRecord(job, "Rerunning a time").thenCompose(record -> {
+            if (!isKnown(record, time)) {
+                throw unknown(job, record, time);
+            }
+            return environment
+                    .append(job, new JobCommand.RequestRerun(time.toEpochMilli()))
+                    .thenAccept(accepted -> {
+                        if (accepted) {
+                            LOGGER.info("The job {} was asked to rerun {}", job, time);
+                        } else {
+                            explainRefusal(job, time);
+                        }
+                    });
+        });
+    }
+
+    /** A rerun that already waits fulfills the request. */
+    private void explainRefusal(String job, Instant time) {
+        JobRecord record = environment.records().record(job);
+        String run = "The run of the job " + job + " for " + time;
+        switch (record.rerunState(time.toEpochMilli())) {
+            case WAITING -> {}
+            case SUCCEEDED -> throw new IllegalStateException(run + " has succeeded. Use run-job for an extra run");
+            case RUNNING -> throw new IllegalStateException(run + " is in progress");
+            case POSSIBLE -> throw new IllegalStateException(run + " has just ended. Check its outcome");
+            case TOO_MANY ->
+                throw new IllegalStateException("The job " + job + " already has "
+                        + record.requestedReruns().size() + " reruns that wait. Try again when they have started");
+            case UNKNOWN -> throw unknown(job, record, time);
+        }
+    }
+
+    /** Names the runs that it has seen, so that a request that arrives late cannot stop the next run. */
+    CompletableFuture<Void> cancel(String job) {
+        return currentRecord(job, "Cancelling a run")
+                .thenCompose(record -> {
+                    List<Turn> running = record.runs().stream()
+                            .filter(RunRecord::isRunning)
+                            .map(RunRecord::id)
+                            .toList();
+                    return running.isEmpty()
+                            ? CompletableFuture.completedFuture(false)
+                            : environment.append(job, new JobCommand.Cancel(running));
+                })
+                .thenAccept(accepted -> {
+                    if (!accepted) {
+                        throw new IllegalStateException("The job " + job + " has no recorded run in progress");
+                    }
+                    LOGGER.info("The job {} was asked to cancel its run", job);
+                });
+    }
+
+    private CompletableFuture<JobRecord> currentRecord(String job, String operation) {
+        return environment.log().readBarrier().thenApply(index -> {
+            if (environment.log().featureLevel() < Services.OPERATIONS_LEVEL) {
+                throw new IllegalStateException(operation + " requires feature level " + Services.OPERATIONS_LEVEL
+                        + ". Update all nodes, and then raise the level with the action raise-feature-level");
+            }
+            return environment.records().record(job);
+        });
+    }
+
+    private static boolean isKnown(JobRecord record, Instant time) {
+        return record.runs().stream().anyMatch(run -> isAt(run.claim().scheduledAt(), time))
+                || record.requestedReruns().stream().anyMatch(requested -> isAt(requested, time))
+                || record.passedTimes().stream().anyMatch(passed -> includes(passed, time));
+    }
+
+    private static boolean isAt(long millis, Instant time) {
+        return Instant.ofEpochMilli(millis).equals(time);
+    }
+
+    /** Uses the expression that was in force at that time, which this node may no longer have. */
+    private static boolean includes(PassedTimes passed, Instant time) {
+        if (isAt(passed.first(), time) || isAt(passed.last(), time)) {
+            return true;
+        }
+        Matcher key = CRON_KEY.matcher(passed.schedule());
+        if (!key.matches()
+                || time.isBefore(Instant.ofEpochMilli(passed.first()))
+                || time.isAfter(Instant.ofEpochMilli(passed.last()))) {
+            return false;
+        }
+        try {
+            ZonedDateTime next =
+                    CronExpression.parse(key.group(1)).next(time.minusMillis(1).atZone(ZoneId.of(key.group(2))));
+            return next != null && next.toInstant().equals(time);
+        } catch (IllegalArgumentException | DateTimeException unknownHere) {
+            return false;
+        }
+    }
+
+    private static IllegalArgumentException unknown(String job, JobRecord record, Instant time) {
+        List<Instant> suggested = Stream.concat(
+                        record.runs().stream().map(run -> run.claim().scheduledAt()),
+                        record.passedTimes().stream().flatMap(passed -> Stream.of(passed.first(), passed.last())))
+                .filter(known -> record.rerunState(known) == RerunState.POSSIBLE)
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .limit(MAX_SUGGESTED)
+                .map(Instant::ofEpochMilli)
+                .toList();
+        return new IllegalArgumentException("The history of the job " + job
+                + " has no run and no missed or skipped time at "
+                + time + ": it is not a past time of the schedule, or it is too old. "
+                + (suggested.isEmpty() ? "No time can be rerun" : "Times that can be rerun include " + suggested));
+    }
+}
