@@ -78,6 +78,9 @@ public @interface LeaderOnly {
          * {@link #SKIP} for what every node begins by itself: methods with {@code @Scheduled}, runners, Quartz
          * jobs, and listeners to the events of Spring's life cycle and of leadership. {@link #REJECT} for everything else,
          * listeners to events of the application included, as those are published on one node only.
+         *
+         * <p>A direct call of a {@code @Scheduled} method is skipped with a warning, or rejected if the method returns a value.
+         * The call of its timer is skipped with any value of this attribute.
          */
         AUTO,
 

@@ -95,6 +95,11 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
         return is(Scheduled.class) || is(Schedules.class);
     }
 
+    /** Whether timers are all that calls it on every node. */
+    boolean isOnlyScheduled() {
+        return isScheduled() && !isListener() && !isPolled();
+    }
+
     boolean isRunner() {
         return method.getName().equals("run")
                 && ((CommandLineRunner.class.isAssignableFrom(type) && takes(String[].class.getName()))

@@ -52,9 +52,15 @@ final class GuardedMethods {
      * @param begunByNode whether the node itself begins calls of it
      * @param scheduled whether it does so at certain times
      * @param runner whether it does so once, when the application has started
+     * @param skippedForTimers see {@link #isSkippedForTimers}
      */
     private record Guarded(
-            Otherwise otherwise, boolean begunByNode, boolean scheduled, boolean runner, Execution execution) {}
+            Otherwise otherwise,
+            boolean begunByNode,
+            boolean scheduled,
+            boolean runner,
+            boolean skippedForTimers,
+            Execution execution) {}
 
     private GuardedMethods(Class<?> type) {
         this.type = type;
@@ -116,6 +122,7 @@ final class GuardedMethods {
                         candidate.isBegunByNode(),
                         candidate.isScheduled(),
                         candidate.isRunner(),
+                        otherwise.get() == Otherwise.AUTO && candidate.isOnlyScheduled(),
                         candidate.execution()));
     }
 
@@ -233,6 +240,12 @@ final class GuardedMethods {
     boolean isScheduled(Method method) {
         Guarded guarded = find(method);
         return guarded != null && guarded.scheduled();
+    }
+
+    /** Whether a skip was only derived from the timers of this method, so that no other caller expects it. */
+    boolean isSkippedForTimers(Method method) {
+        Guarded guarded = find(method);
+        return guarded != null && guarded.skippedForTimers();
     }
 
     /** Whether this method is called once, when the application has started. */

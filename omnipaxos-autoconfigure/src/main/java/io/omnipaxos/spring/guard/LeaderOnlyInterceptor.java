@@ -4,12 +4,14 @@ import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.fencing.JobRun;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
+import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls.Outcome;
 import io.omnipaxos.spring.node.BeanLeadership;
+import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
@@ -43,6 +45,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final UnaryOperator<String> placeholders;
     private final Supplier<LeaderOnlyCalls> calls;
     private final Supplier<Fencing> fencing;
+    private final SkippedJobCalls skippedJobCalls = new SkippedJobCalls();
+
     /** For the first leader. */
     private final Set<Timed> waiting = ConcurrentHashMap.newKeySet();
 
@@ -86,6 +90,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         };
         Execution execution = rules.of(invocation).execution(invocation.getMethod());
         if (execution != Execution.IMMEDIATE) {
+            if (rules.of(invocation).isScheduled(invocation.getMethod())) {
+                TimerCalls.remember(invocation);
+            }
             return new ReactiveCall(
                             (ProxyMethodInvocation) invocation,
                             execution,
@@ -93,7 +100,13 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                     .result();
         }
         AdmittedCall call = admissions.get();
-        return call == null ? null : proceed(invocation, call);
+        return call == null ? skippedResult(invocation.getMethod()) : proceed(invocation, call);
+    }
+
+    /** A proxy refuses null for a primitive result, although a timer ignores it. */
+    private static @Nullable Object skippedResult(Method method) {
+        Class<?> type = method.getReturnType();
+        return type.isPrimitive() && type != void.class ? Array.get(Array.newInstance(type, 1), 0) : null;
     }
 
     private @Nullable AdmittedCall admitObserved(MethodInvocation invocation, CallObserver observer) {
@@ -194,8 +207,13 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         String method = ClassUtils.getUserClass(written).getSimpleName() + "."
                 + invocation.getMethod().getName() + "()";
         GuardedMethods guarded = rules.of(invocation);
-        if (guarded.otherwise(invocation.getMethod(), invocation.getArguments()) == Otherwise.SKIP) {
+        // The leader has the same timer, so its call is skipped whatever other callers get.
+        boolean byTimer = guarded.isScheduled(invocation.getMethod()) && TimerCalls.includes(invocation);
+        if (byTimer || guarded.otherwise(invocation.getMethod(), invocation.getArguments()) == Otherwise.SKIP) {
             calls.get().add(Outcome.SKIPPED);
+            if (!byTimer && guarded.isSkippedForTimers(invocation.getMethod())) {
+                skippedJobCalls.warn(method, String.valueOf(refused.getMessage()));
+            }
             if (QuartzStore.isShared(invocation.getArguments())) {
                 LOGGER.warn(
                         "Skipped {}, and no other node runs it: {}. The Quartz job store is clustered, so each run"

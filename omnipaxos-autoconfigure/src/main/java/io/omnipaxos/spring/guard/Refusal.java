@@ -129,14 +129,6 @@ final class Refusal {
 
     /** Results that the caller of a leader-only method would not get. */
     private Optional<StartupFault> unanswerable(Otherwise otherwise) {
-        if (candidate.isScheduled()
-                && !candidate.isVoid()
-                && !candidate.execution().isPublisher()) {
-            return fault(
-                    "is @Scheduled and returns a value that is ignored; on every follower it would log an error"
-                            + " each time",
-                    "Make it void.");
-        }
         if (GuardedMethods.isRouted(otherwise)) {
             return unroutable(otherwise);
         }

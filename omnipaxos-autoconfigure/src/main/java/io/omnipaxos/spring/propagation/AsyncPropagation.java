@@ -1,7 +1,9 @@
 package io.omnipaxos.spring.propagation;
 
+import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
+import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,7 @@ import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 
 /** Carries the context across the advice of {@code @Async} in the invocation, which works with any executor. */
@@ -36,6 +39,13 @@ final class AsyncPropagation {
     }
 
     private static @Nullable Object capture(MethodInvocation invocation) throws Throwable {
+        Method method = invocation.getMethod();
+        Object target = invocation.getThis();
+        if (target != null
+                && method.getParameterCount() == 0
+                && TimerCalls.isScheduled(AopUtils.getMostSpecificMethod(method, AopUtils.getTargetClass(target)))) {
+            TimerCalls.remember(invocation);
+        }
         WorkContext context = WorkContext.current();
         if (!context.isEmpty() && invocation instanceof ProxyMethodInvocation ofProxy) {
             ofProxy.setUserAttribute(ATTRIBUTE, context);

@@ -66,7 +66,7 @@ class LeaderOnlyStartupTests {
                 Arguments.of(RedirectedBean.class, "is not a handler method of a Spring MVC controller", "REJECT"),
                 Arguments.of(MappedButNoController.class, "its class has no @Controller", "REJECT"),
                 Arguments.of(RoutedWithoutMvc.class, "this is not a servlet application", "REJECT"),
-                Arguments.of(ScheduledValue.class, "returns a value that is ignored", "Make it void"),
+                Arguments.of(ScheduledValue.class, "returns a value and is to be skipped", "Make it void"),
                 Arguments.of(Revoked.class, "would never run", "Remove @LeaderOnly"),
                 Arguments.of(BeanMethod.class, "is a @Bean method", "methods of the bean"),
                 Arguments.of(Reactive.class, "returns Flow.Publisher", "CompletableFuture"),
@@ -290,7 +290,7 @@ class LeaderOnlyStartupTests {
 
     static class ScheduledValue {
         @Scheduled(fixedDelay = 1000)
-        @LeaderOnly
+        @LeaderOnly(otherwise = Otherwise.SKIP)
         public boolean work() {
             return true;
         }
