@@ -154,6 +154,16 @@ public final class Coordinator implements SessionService {
         }
     }
 
+    /**
+     * States whether the work of a name is switched off on this node. The node holds an idle name only while no other node is a
+     * regular candidate for it, even if it is a preferred node.
+     */
+    public void setIdle(String name, boolean idle) {
+        synchronized (monitor) {
+            names.setIdle(name, idle);
+        }
+    }
+
     /** Ends this node's tenure of a name as if its lease had run out, without waiting for running work. */
     public void revoke(String name, String reason) {
         synchronized (monitor) {

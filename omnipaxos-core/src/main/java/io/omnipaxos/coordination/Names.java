@@ -52,6 +52,7 @@ final class Names implements Leaderships {
     private final Map<String, NameUpdate> unsent = new LinkedHashMap<>();
     private final Set<String> eligible = new TreeSet<>();
     private final Set<String> withdrawn = new TreeSet<>();
+    private final Set<String> idle = new TreeSet<>();
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
     private volatile @Nullable Attachment attachment;
@@ -258,7 +259,7 @@ final class Names implements Leaderships {
         if (!admitting || !keeps(name)) {
             return Candidacy.NONE;
         }
-        if (lastResort) {
+        if (isLastResort(name)) {
             return Candidacy.LAST_RESORT;
         }
         return placement(name).preferredNodes().contains(pid()) ? Candidacy.PREFERRED : Candidacy.CANDIDATE;
@@ -303,9 +304,19 @@ final class Names implements Leaderships {
         }
     }
 
+    void setIdle(String name, boolean isIdle) {
+        if (isIdle ? idle.add(name) : idle.remove(name)) {
+            changed(name);
+        }
+    }
+
+    private boolean isLastResort(String name) {
+        return lastResort || idle.contains(name);
+    }
+
     /** Returns whether this node holds a name only as a last resort, and another node would take it. */
     boolean shouldStepAside(String name, SessionLease own) {
-        return lastResort
+        return isLastResort(name)
                 && table().candidates(name).entrySet().stream()
                         .anyMatch(other -> other.getKey() != own.id() && other.getValue() != Candidacy.LAST_RESORT);
     }

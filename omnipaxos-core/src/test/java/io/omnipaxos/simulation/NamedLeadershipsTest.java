@@ -279,6 +279,22 @@ class NamedLeadershipsTest {
     }
 
     @Test
+    void aNameGoesToAnIdleNodeOnlyAsALastResort() {
+        cluster.start(List.of("jobs"));
+        for (long busy = 1; busy <= 3; busy++) {
+            for (long pid = 1; pid <= 3; pid++) {
+                cluster.node(pid).setIdle("jobs", pid != busy);
+            }
+            simulation.run(timeouts(1));
+            assertThat(cluster.node(busy).status().namesHeld()).isOne();
+        }
+
+        cluster.node(3).setIdle("jobs", true);
+        simulation.run(timeouts(1));
+        assertThat(cluster.assigned()).isOne();
+    }
+
+    @Test
     void thousandNamesAreBatchedAndCostNoIdleTraffic() {
         CoordinatedCluster one = new CoordinatedCluster(1).start(numbered(1));
         cluster.start(numbered(1000));

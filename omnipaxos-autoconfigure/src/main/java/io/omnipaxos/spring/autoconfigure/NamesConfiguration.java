@@ -12,6 +12,7 @@ import io.omnipaxos.spring.node.NoCoordination;
 import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -58,6 +59,13 @@ class NamesConfiguration {
                             : coordinator.leaderships();
                 }),
                 SingletonSupplier.of(omniPaxosLeadershipCallbacks::getObject));
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @Conditional(PropertyCondition.Enabled.class)
+    static IdleNames omniPaxosIdleNames(ConfigurableListableBeanFactory beanFactory) {
+        return new IdleNames(beanFactory);
     }
 
     @Bean

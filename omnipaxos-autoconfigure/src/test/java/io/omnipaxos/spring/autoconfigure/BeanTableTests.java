@@ -180,6 +180,7 @@ class BeanTableTests {
                 "CallbackConfiguration.omniPaxosCallbackVerifier");
         unlessSwitchedOff(
                 "NamesConfiguration.omniPaxosCoordinator",
+                "NamesConfiguration.omniPaxosIdleNames",
                 "NodeLifecycleConfiguration.omniPaxosNameChecks",
                 "NodeConfiguration.omniPaxosNodeSettings",
                 "NodeConfiguration.omniPaxosMapStateMachine",
@@ -359,6 +360,7 @@ class BeanTableTests {
                         "FencingConfiguration.omniPaxosFencingMigrations",
                         "NodeLifecycleConfiguration.omniPaxosAdmissionEnd",
                         "NodeLifecycleConfiguration.omniPaxosDeploymentChecks",
+                        "NamesConfiguration.omniPaxosIdleNames",
                         "NodeLifecycleConfiguration.omniPaxosNameChecks",
                         "NodeLifecycleConfiguration.omniPaxosNodeCandidacy",
                         "NodeLifecycleConfiguration.omniPaxosNodeLiveness",

@@ -1,0 +1,119 @@
+package io.omnipaxos.spring.autoconfigure;
+
+import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.spring.guard.LeaderOnlyRules;
+import io.omnipaxos.spring.guard.OwnAnnotations;
+import io.omnipaxos.spring.names.LeadershipNames;
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Keeps a name away from a node that would run none of its scheduled methods. Spring schedules a method only if scheduling is
+ * enabled, its bean has been created, and its cron expression is not {@code -}.
+ *
+ * <p>Such a node remains a last resort, so that the name's other work and direct calls still run if the jobs are off everywhere.
+ */
+final class IdleNames implements BeanPostProcessor, SmartInitializingSingleton {
+
+    private final ConfigurableListableBeanFactory beanFactory;
+    private final LeadershipNames names;
+    private final LeaderOnlyRules rules = new LeaderOnlyRules();
+
+    /** For each name, whether each bean with scheduled methods of that name runs any of them. */
+    private final Map<String, Map<String, Boolean>> enabled = new HashMap<>();
+
+    private @Nullable Coordinator coordinator;
+
+    IdleNames(ConfigurableListableBeanFactory beanFactory) {
+        this.beanFactory = beanFactory;
+        this.names = new LeadershipNames(beanFactory);
+    }
+
+    /** A lazy bean is created after startup, and a refreshed one may have other expressions than its predecessor. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String beanName) {
+        if (!(bean instanceof AopInfrastructureBean)) {
+            scheduledNames(AopProxyUtils.ultimateTargetClass(bean))
+                    .forEach((name, isEnabled) -> update(name, beanName, isEnabled && isSchedulingEnabled()));
+        }
+        return bean;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (String beanName : beanFactory.getBeanNamesForType(Object.class, true, false)) {
+            Class<?> type = AutoProxyUtils.determineTargetClass(beanFactory, beanName);
+            if (type != null) {
+                scheduledNames(type).keySet().forEach(name -> expect(name, beanName));
+            }
+        }
+        publishTo(beanFactory.getBeanProvider(Coordinator.class).getIfAvailable());
+    }
+
+    private synchronized void expect(String name, String beanName) {
+        enabled.computeIfAbsent(name, added -> new HashMap<>()).putIfAbsent(beanName, false);
+    }
+
+    private synchronized void update(String name, String beanName, boolean isEnabled) {
+        enabled.computeIfAbsent(name, added -> new HashMap<>()).put(beanName, isEnabled);
+        publish(name);
+    }
+
+    private synchronized void publishTo(@Nullable Coordinator target) {
+        coordinator = target;
+        enabled.keySet().forEach(this::publish);
+    }
+
+    private void publish(String name) {
+        if (coordinator != null) {
+            coordinator.setIdle(name, !enabled.getOrDefault(name, Map.of()).containsValue(true));
+        }
+    }
+
+    /** The names of the scheduled methods of a class, and whether any schedule of each name is switched on. */
+    private Map<String, Boolean> scheduledNames(Class<?> beanType) {
+        Class<?> type = ClassUtils.getUserClass(beanType);
+        Map<String, Boolean> scheduled = new HashMap<>();
+        if (!OwnAnnotations.mayBeOn(type)) {
+            return scheduled;
+        }
+        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
+            String attribute = rules.name(type, method);
+            Set<Scheduled> schedules = attribute.isEmpty()
+                    ? Set.of()
+                    : AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
+            try {
+                schedules.forEach(
+                        schedule -> scheduled.merge(names.resolve(attribute), isOn(schedule), Boolean::logicalOr));
+            } catch (IllegalArgumentException reportedElsewhere) {
+                // The verifier reports an invalid name, and Spring an unresolved expression.
+            }
+        }
+        return scheduled;
+    }
+
+    private boolean isOn(Scheduled schedule) {
+        return !Scheduled.CRON_DISABLED.equals(
+                new EmbeddedValueResolver(beanFactory).resolveStringValue(schedule.cron()));
+    }
+
+    private boolean isSchedulingEnabled() {
+        return beanFactory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
+    }
+}
