@@ -1,7 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.tracing.Tracer;
 import io.omnipaxos.internal.observation.ExclusiveObservations;
+import io.omnipaxos.internal.observation.UntracedAppends;
 import io.omnipaxos.spring.observation.Activities;
 import io.omnipaxos.spring.observation.AppendObservationConvention;
 import io.omnipaxos.spring.observation.CallbackObservationConvention;
@@ -14,6 +16,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Auto-configuration for the observations of the node, and through them for their timers and traces. */
 @AutoConfiguration(
@@ -41,5 +44,15 @@ public final class OmniPaxosObservationAutoConfiguration {
     ExclusiveObservations omniPaxosExclusiveObservations(
             ObservationRegistry registry, ObjectProvider<ExclusiveObservationConvention> convention) {
         return new ExclusiveObservations(registry, convention.getIfAvailable());
+    }
+
+    @AutoConfiguration
+    @ConditionalOnClass(Tracer.class)
+    static class Tracing {
+
+        @Bean
+        UntracedAppends omniPaxosUntracedAppends(ObjectProvider<Tracer> tracer) {
+            return new UntracedAppends(SingletonSupplier.of(() -> tracer.getIfUnique(() -> Tracer.NOOP)));
+        }
     }
 }

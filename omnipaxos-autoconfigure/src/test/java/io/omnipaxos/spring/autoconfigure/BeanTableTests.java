@@ -255,6 +255,7 @@ class BeanTableTests {
         TABLE.put(
                 "OmniPaxosObservationAutoConfiguration.omniPaxosExclusiveObservations",
                 allBut(Situation.WITHOUT_OBSERVATIONS));
+        TABLE.put("Tracing.omniPaxosUntracedAppends", allBut(Situation.WITHOUT_OBSERVATIONS));
         TABLE.put(
                 "OmniPaxosJdbcAutoConfiguration.omniPaxosFencingToken",
                 allBut(Situation.WITHOUT_JDBC, Situation.WITHOUT_CONNECTIONS));
@@ -344,6 +345,7 @@ class BeanTableTests {
                         "Kafka.omniPaxosKafkaContainers",
                         "Rabbit.omniPaxosRabbitContainers",
                         "Jms.omniPaxosJmsContainers",
+                        "Tracing.omniPaxosUntracedAppends",
                         "CallbackConfiguration.omniPaxosCallbackVerifier",
                         "CallbackConfiguration.omniPaxosLeadershipScopeConfigurer",
                         "CallbackConfiguration.omniPaxosEagerCallbackBeans",
