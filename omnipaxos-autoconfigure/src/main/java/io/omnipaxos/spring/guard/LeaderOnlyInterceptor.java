@@ -45,7 +45,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final UnaryOperator<String> placeholders;
     private final Supplier<LeaderOnlyCalls> calls;
     private final Supplier<Fencing> fencing;
-    private final SkippedJobCalls skippedJobCalls = new SkippedJobCalls();
+    private final SkipWarnings warnings = new SkipWarnings();
 
     /** For the first leader. */
     private final Set<Timed> waiting = ConcurrentHashMap.newKeySet();
@@ -132,11 +132,15 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                     "the Leadership bean returned null instead of an admission, as a mock does; use"
                             + " @AutoConfigureTestLeadership of the test kit instead");
         } catch (NotLeaderException refused) {
-            return refuse(invocation, refused);
+            return refuse(
+                    invocation,
+                    refused,
+                    current.isLeader() && current.findFencingToken().isPresent());
         }
-        if (isWorkOfEarlierLeadership(current, admission) || !observer.admit()) {
+        boolean stale = isWorkOfEarlierLeadership(current, admission);
+        if (stale || !observer.admit()) {
             admission.close();
-            return refuse(invocation, new NotLeaderException("the work belongs to an earlier leadership", null));
+            return refuse(invocation, new NotLeaderException("the work belongs to an earlier leadership", null), stale);
         }
         calls.get().add(Outcome.RUN);
         return admission;
@@ -201,7 +205,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
     }
 
-    private @Nullable Admission refuse(MethodInvocation invocation, NotLeaderException refused) {
+    /** @param stale whether this node leads, but the caller has an earlier token */
+    private @Nullable Admission refuse(MethodInvocation invocation, NotLeaderException refused, boolean stale) {
         Class<?> type = LeaderOnlyRules.typeOf(invocation);
         Class<?> written = Proxy.isProxyClass(type) ? invocation.getMethod().getDeclaringClass() : type;
         String method = ClassUtils.getUserClass(written).getSimpleName() + "."
@@ -211,8 +216,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         boolean byTimer = guarded.isScheduled(invocation.getMethod()) && TimerCalls.includes(invocation);
         if (byTimer || guarded.otherwise(invocation.getMethod(), invocation.getArguments()) == Otherwise.SKIP) {
             calls.get().add(Outcome.SKIPPED);
-            if (!byTimer && guarded.isSkippedForTimers(invocation.getMethod())) {
-                skippedJobCalls.warn(method, String.valueOf(refused.getMessage()));
+            if (stale && !byTimer) {
+                warnings.earlierLeadership(method);
+            } else if (!byTimer && guarded.isSkippedForTimers(invocation.getMethod())) {
+                warnings.directCall(method, String.valueOf(refused.getMessage()));
             }
             if (QuartzStore.isShared(invocation.getArguments())) {
                 LOGGER.warn(

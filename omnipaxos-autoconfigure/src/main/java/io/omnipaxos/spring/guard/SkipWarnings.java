@@ -1,0 +1,47 @@
+package io.omnipaxos.spring.guard;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns of skipped calls that no other node makes up for, at most every ten minutes for each method. Thread-safe. */
+final class SkipWarnings {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderOnlyInterceptor.class);
+
+    private static final Duration INTERVAL = Duration.ofMinutes(10);
+
+    private final Map<List<String>, Long> lastWarnings = new ConcurrentHashMap<>();
+
+    void directCall(String method, String reason) {
+        if (isDue("direct", method)) {
+            LOGGER.warn(
+                    "Skipped a direct call of {}, and no other node runs it instead: {}. To run the job from any node, call"
+                            + " ScheduledJobs.requestRun. To let the call fail, use @LeaderOnly(otherwise = REJECT). To send a"
+                            + " request to the leader, put @LeaderOnly(otherwise = FORWARD) on its handler method. If every node"
+                            + " makes this call, state otherwise = SKIP",
+                    method,
+                    reason);
+        }
+    }
+
+    void earlierLeadership(String method) {
+        if (isDue("earlier", method)) {
+            LOGGER.warn(
+                    "Skipped {} although this node leads, because its caller has the token of an earlier leadership. If the"
+                            + " caller is a recurring task, such as a Flux.interval or a polling loop, it is skipped each time:"
+                            + " start it within WorkContext.empty().wrap(...), or stop it when the leadership ends",
+                    method);
+        }
+    }
+
+    private boolean isDue(String kind, String method) {
+        List<String> key = List.of(kind, method);
+        long now = System.nanoTime();
+        Long last = lastWarnings.putIfAbsent(key, now);
+        return last == null || (now - last >= INTERVAL.toNanos() && lastWarnings.replace(key, last, now));
+    }
+}
