@@ -30,6 +30,7 @@ final class AdmittedCall implements GuardedCall {
 
     @Override
     public void onInterrupt(Consumer<RuntimeException> action) {
+        observer.onStop(action);
         admission.onInterrupt(() -> action.accept(new NotLeaderException(
                 "leader-only work was cancelled, because the leadership with token " + admission.fencingToken()
                         + " has ended",

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.leadership.WorkContext;
 import java.lang.reflect.Method;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,12 @@ public interface CallObserver {
     default boolean admit() {
         return true;
     }
+
+    /** Advice has skipped a method of a bean of this type, which may be another method than the observed one. */
+    default void skipped(Class<?> type, Method method) {}
+
+    /** Registers an action that cancels admitted work without a thread if the caller stops it. It receives the failure to report. */
+    default void onStop(Consumer<RuntimeException> action) {}
 
     /** The work of an admitted call has ended, with this failure or normally. */
     default void completed(@Nullable Throwable failure) {}

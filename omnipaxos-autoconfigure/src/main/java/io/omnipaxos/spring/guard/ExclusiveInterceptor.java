@@ -145,9 +145,12 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         private final FencedLocks source = locks.get();
         private final FencedLocks lender;
         private final ExclusiveObserver.Call observed;
+        private final MethodInvocation invocation;
+        private final @Nullable CallObserver caller = CallObserver.CURRENT.get();
 
         Request(ExclusiveMethod method, MethodInvocation invocation) {
             this.method = method;
+            this.invocation = invocation;
             this.key = method.key(invocation.getArguments());
             ExclusiveCall enclosing = CallChain.current().innermost(call -> call.has(source, key));
             this.lender = enclosing == null ? source : enclosing.forNestedCalls();
@@ -218,6 +221,9 @@ final class ExclusiveInterceptor implements MethodInterceptor {
             observed.notAcquired(null);
             if (method.skips()) {
                 LOGGER.debug("Skipped {}: lock '{}' is taken", method, key);
+                if (caller != null) {
+                    caller.skipped(LeaderOnlyRules.typeOf(invocation), invocation.getMethod());
+                }
                 return null;
             }
             String waited = method.waitFor().isZero()

@@ -6,17 +6,13 @@ import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
-import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.Turn;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.scheduling.JobWriter.Result;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * compares the job's record with the clock and takes the next step. Only a scheduler thread runs the method, and only after its
  * claim is committed. Thread-safe; nothing blocks while it holds the lock.
  */
-final class Job {
+final class Job implements JobTimer.Owner {
 
     private final JobOptions options;
     private final Leadership leadership;
-    private final Runnable firstLeader;
+    private final AppendPace pace;
     private final Clock clock;
     private final JobEnvironment environment;
     private final JobLeadership tenure;
@@ -38,19 +34,18 @@ final class Job {
     private final JobPlanner planner;
     private final JobAdoption adoption;
     private final JobReport report;
-    private final AtomicBoolean awaitingFirstLeader = new AtomicBoolean();
 
     private final List<JobTimer> timers = new ArrayList<>();
+    private boolean awaitsFirstLeader = true;
 
-    /** @param firstLeader waits until the leadership has had a holder since this node started, within a limit */
-    Job(JobOptions options, Leadership leadership, Runnable firstLeader, Clock clock, JobEnvironment environment) {
-        this.firstLeader = firstLeader;
+    Job(JobOptions options, Leadership leadership, AppendPace pace, Clock clock, JobEnvironment environment) {
+        this.pace = pace;
         this.options = options;
         this.leadership = leadership;
         this.clock = clock;
         this.environment = environment;
         this.tenure = new JobLeadership(leadership, environment);
-        this.writer = new JobWriter(this, environment);
+        this.writer = new JobWriter(options.name(), this, this::written, pace, environment);
         this.journal = new JobJournal(options.name(), options.rerunInterrupted(), environment.events());
         this.runs = new JobRuns(writer, journal, options.rerunInterrupted());
         this.planner = new JobPlanner(options, environment, tenure, writer, journal, runs, timers);
@@ -67,7 +62,7 @@ final class Job {
     }
 
     synchronized JobTimer add(JobTask task) {
-        JobTimer timer = new JobTimer(this, task);
+        JobTimer timer = new JobTimer(this, task, environment.executor());
         timers.add(timer);
         adoption.timersChanged();
         tenure.beginGap();
@@ -76,7 +71,7 @@ final class Job {
 
     /** Returns whether a due run waits for a scheduler thread, see {@link #claimAhead}. */
     synchronized boolean tick() {
-        tenure.observe(clock.millis());
+        observe();
         progress();
         return timers.stream().anyMatch(JobTimer::canClaimAhead);
     }
@@ -87,104 +82,114 @@ final class Job {
         tick();
     }
 
-    // On scheduler threads
-
-    /** @param bySpring whether Spring's timer has fired, and not a wake-up */
-    @SuppressWarnings("try")
-    void fire(JobTimer timer, boolean bySpring) {
-        try (Admission.Scope independent = WorkContext.empty().bind()) {
-            awaitFirstLeader();
-            if (timer.schedule().isRecorded() && leadership.isLeader()) {
-                environment.awaitFeatureLevel();
-            }
-            Run run = requestRun(timer, bySpring).join();
-            if (run != null && begin(run)) {
-                run.execute();
-            }
-        }
+    @Override
+    public void tickSoon() {
+        environment.execute(this::tick);
     }
 
-    /** One thread waits at most: on virtual threads a fast schedule would otherwise run all its calls at once. */
-    private void awaitFirstLeader() {
-        if (awaitingFirstLeader.compareAndSet(false, true)) {
-            try {
-                firstLeader.run();
-            } finally {
-                awaitingFirstLeader.set(false);
-            }
-        }
-    }
-
-    private synchronized CompletableFuture<@Nullable Run> requestRun(JobTimer timer, boolean bySpring) {
+    private void observe() {
         tenure.observe(clock.millis());
-        if (!bySpring) {
-            timer.wokenUp();
-        } else if (!tenure.isAdmitting()) {
-            environment.calls().add(LeaderOnlyCalls.Outcome.SKIPPED);
-        } else if (!planner.isRecorded(timer)) {
-            return CompletableFuture.completedFuture(unrecordedRun(timer));
+        if (awaitsFirstLeader
+                && (tenure.isAdmitting() || (leadership.leader().isPresent() && !leadership.isLeader()))) {
+            awaitsFirstLeader = false;
         }
-        CompletableFuture<@Nullable Run> claim = timer.awaitClaim();
+    }
+
+    // On the threads of timers and schedulers
+
+    @Override
+    @SuppressWarnings("try")
+    public void signal(JobTimer timer) {
+        try (Admission.Scope independent = WorkContext.empty().bind()) {
+            Run run = signalled(timer);
+            if (run != null) {
+                try {
+                    run.call();
+                } finally {
+                    vacate(timer, run);
+                    run.expectNoCalls();
+                }
+            }
+        }
+    }
+
+    /** Returns the run of a short period, which Spring's timer starts itself. */
+    private synchronized @Nullable Run signalled(JobTimer timer) {
+        observe();
+        if (!tenure.isAdmitting()) {
+            // The first run after startup would otherwise be skipped on all nodes.
+            if (!awaitsFirstLeader || !timer.owe(tenure.now())) {
+                environment.calls().add(LeaderOnlyCalls.Outcome.SKIPPED);
+            }
+        } else if (!timer.schedule().isRecorded()) {
+            Run run = timer.isOccupiedByFiring() ? null : unrecordedRun(timer);
+            if (run != null) {
+                begin(timer, run);
+            }
+            return run;
+        } else if (!timer.isOccupied() || timer.schedule() instanceof PeriodicSchedule) {
+            timer.owe(tenure.now());
+        }
+        progress();
+        return null;
+    }
+
+    @Override
+    @SuppressWarnings("try")
+    public void fire(JobTimer timer, Firing firing) {
+        try (Admission.Scope independent = WorkContext.empty().bind()) {
+            demand(timer, firing);
+            Run run = firing.awaitRun(pace.patienceNanos());
+            if (run != null) {
+                begin(timer, run);
+                run.call();
+            }
+        }
+    }
+
+    private synchronized void demand(JobTimer timer, Firing firing) {
+        observe();
+        timer.demand(firing, tenure.now());
         progress();
         if (!tenure.isAdmitting() || !timers.contains(timer)) {
             timer.nothingClaimed();
         }
-        return claim;
     }
 
-    private @Nullable Run unrecordedRun(JobTimer timer) {
-        JobRecord record = record();
-        // A requested run takes the place of this one; it could otherwise wait forever for an idle moment.
-        boolean yields = record.runRequested() && environment.hasRecords();
-        Admission admission = record.paused() || yields || timer.isOccupied() ? null : tenure.admit();
-        if (admission == null) {
-            return null;
+    private synchronized void begin(JobTimer timer, Run run) {
+        if (run.state() != Run.State.CLAIMED) {
+            return;
         }
-        Claim claim = planner.claim(timer, Trigger.SCHEDULE, timer.schedule().firedAt(tenure.now()), 1);
-        timer.ranUnrecorded(claim);
-        return runs.add(new Run(this, timer, new Turn(tenure.token(), 0), claim, 0, admission));
-    }
-
-    private synchronized boolean begin(Run run) {
-        tenure.observe(clock.millis());
+        observe();
         if (tenure.admits(run.id().token())) {
-            run.timer().begin(run, tenure.gapEnd());
-            return true;
+            timer.begin(run, tenure.gapEnd());
+            run.begin(tenure.now());
+        } else {
+            run.giveBack();
         }
-        vacate(run);
-        notStarted(run);
-        return false;
     }
 
-    synchronized void vacate(Run run) {
-        run.timer().vacate(run, clock.millis());
+    private synchronized void vacate(JobTimer timer, Run run) {
+        timer.vacate(run, clock.millis());
     }
 
-    // On the thread that ends a run
+    // On the thread that changes a run
 
-    synchronized void notStarted(Run run) {
-        runs.notStarted(run);
-        environment.execute(this::tick);
-    }
-
-    synchronized void ended(Run run, Duration duration, @Nullable Throwable failure, boolean interrupted) {
-        boolean cutShort = interrupted || !leadership.holdsLease(run.id().token());
-        Outcome outcome = failure == null ? Outcome.SUCCEEDED : cutShort ? Outcome.INTERRUPTED : Outcome.FAILED;
-        runs.ended(
-                run,
-                outcome,
-                duration,
-                failure,
-                record().turn().token() > run.id().token());
-        environment.execute(this::tick);
+    private synchronized void changed(JobTimer timer, Run run) {
+        long token = run.id().token();
+        timer.changed(run, clock.millis());
+        runs.changed(run, leadership.holdsLease(token), record().turn().token() > token);
+        if (run.state().isOver()) {
+            tickSoon();
+        }
     }
 
     // The next step
 
     /** A refused or failed write is retried with the next tick, and no scheduler thread or handover waits for that. */
-    void written(Result result) {
+    private void written(Result result) {
         if (result == Result.ACCEPTED) {
-            environment.execute(this::tick);
+            tickSoon();
         } else {
             timers.forEach(JobTimer::nothingClaimed);
             runs.releaseUnwritten();
@@ -193,7 +198,8 @@ final class Job {
 
     /** The order matters: a cursor moves only without open claims, and before the result that lets a handover continue. */
     private void progress() {
-        collectUnstarted();
+        followRuns();
+        timers.forEach(this::startOwedRun);
         if (writer.isBusy() || runs.writeReturn()) {
             return;
         }
@@ -219,15 +225,11 @@ final class Job {
         }
     }
 
-    private void collectUnstarted() {
-        for (JobTimer timer : timers) {
-            Run overdue = timer.pollOverdueClaim(tenure);
-            if (overdue != null) {
-                vacate(overdue);
-                runs.notStarted(overdue);
-            }
+    private void followRuns() {
+        for (JobTimer timer : List.copyOf(timers)) {
+            timer.follow(tenure, run -> begin(timer, run));
         }
-        runs.abandonQueued(tenure);
+        runs.withdrawQueued(tenure);
         // A draining leader still defers the times of beans that the shutdown has cancelled.
         if (!tenure.isDraining() && !writer.isBusy() && timers.stream().anyMatch(JobTimer::isCancelled)) {
             List<JobTimer> cancelled = timers.stream()
@@ -238,6 +240,42 @@ final class Job {
         }
     }
 
+    /** Starts a run without a record that Spring's timer could not start itself. */
+    private void startOwedRun(JobTimer timer) {
+        long now = tenure.now();
+        if (!tenure.isAdmitting()) {
+            timer.forgiveUntil(
+                    awaitsFirstLeader ? now - environment.gracePeriod().toMillis() - 1 : Schedule.NEVER);
+        } else if (planner.isRecorded(timer)) {
+            timer.forgiveUntil(Schedule.NEVER);
+        } else if (timer.isOwed(now) && (!timer.schedule().isRecorded() || environment.isLevelSettled())) {
+            if (timer.hasThread()) {
+                Run run = unrecordedRun(timer);
+                if (run != null) {
+                    timer.claimed(run, now);
+                }
+            } else if (record().paused()) {
+                timer.forgiveUntil(Schedule.NEVER);
+            } else {
+                timer.wakeUp(now);
+            }
+        }
+    }
+
+    private @Nullable Run unrecordedRun(JobTimer timer) {
+        timer.forgiveUntil(Schedule.NEVER);
+        JobRecord record = record();
+        // A requested run takes the place of this one; it could otherwise wait forever for an idle moment.
+        boolean yields = record.runRequested() && environment.hasRecords();
+        Admission admission = record.paused() || yields ? null : tenure.admit();
+        if (admission == null) {
+            return null;
+        }
+        Claim claim = planner.claim(timer, Trigger.SCHEDULE, timer.schedule().firedAt(tenure.now()), 1);
+        timer.ranUnrecorded(claim);
+        return newRun(timer, new Turn(tenure.token(), 0), claim, 0, admission);
+    }
+
     private boolean claim(JobTimer timer, JobCommand.Start start) {
         Admission admission = tenure.admit();
         if (admission == null) {
@@ -245,21 +283,31 @@ final class Job {
             return false;
         }
         Turn id = writer.nextTurn(tenure.token());
-        Run run = runs.add(new Run(this, timer, id, start.claim(), start.from(), admission));
+        Run run = newRun(timer, id, start.claim(), start.from(), admission);
         writer.write(new JobCommand.Start(id, start.claim(), start.from(), start.to()), result -> {
             if (result == Result.ACCEPTED) {
-                timer.claimed(run);
+                if (run.state() == Run.State.CLAIMED) {
+                    timer.claimed(run, clock.millis());
+                }
                 return;
             }
-            vacate(run);
             admission.close();
             if (result == Result.UNKNOWN) {
-                runs.notStarted(run);
+                run.giveBack();
             } else {
+                timer.vacate(run, clock.millis());
                 runs.refused(run);
             }
         });
         return true;
+    }
+
+    private Run newRun(JobTimer timer, Turn id, Claim claim, long previousCursor, Admission admission) {
+        RunIdentity identity = new RunIdentity(name(), id, claim, previousCursor, this::record);
+        Run run = new Run(identity, timer.task(), admission, changed -> changed(timer, changed));
+        runs.add(run);
+        timer.occupy(run);
+        return run;
     }
 
     JobRecord record() {
@@ -267,6 +315,11 @@ final class Job {
     }
 
     // For operators
+
+    /** The runs on this node that are not over, the oldest first. */
+    synchronized List<Run> activeRuns() {
+        return runs.active();
+    }
 
     /** Whether Spring still has a timer for this job. */
     synchronized boolean isScheduled() {

@@ -44,11 +44,10 @@ record JobEnvironment(
         return log.featureLevel() >= records.featureLevel();
     }
 
-    /** A new cluster commits its feature level just after its first election. Waits for that at most once, for a second. */
-    void awaitFeatureLevel() {
-        if (!hasRecords()) {
-            levelSettled.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
-        }
+    /** A new cluster commits its feature level just after its first election. Jobs allow a second for that, once. */
+    boolean isLevelSettled() {
+        return hasRecords()
+                || levelSettled.completeOnTimeout(false, 1, TimeUnit.SECONDS).isDone();
     }
 
     /** Commands carry their token themselves, so they must not take that of the calling thread. */

@@ -8,7 +8,7 @@ import java.time.ZoneId;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -129,6 +129,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
                 task.getRunnable(),
                 declaration.asynchronous(),
                 scheduler,
+                new SchedulerThreads(target),
                 clock,
                 overlaps,
                 atStartup);
@@ -153,11 +154,12 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     /** Stands in for the scheduler while Spring schedules one job. */
     private record Redirecting(TaskScheduler scheduler, JobTimer timer) implements TaskScheduler {
 
-        private <F extends @Nullable ScheduledFuture<?>> F redirect(Runnable task, Function<Runnable, F> scheduling) {
+        private <F extends @Nullable ScheduledFuture<?>> F redirect(
+                Runnable task, BiFunction<TaskScheduler, Runnable, F> scheduling) {
             if (task != timer.task().runnable()) {
-                return scheduling.apply(task);
+                return scheduling.apply(scheduler, task);
             }
-            F future = scheduling.apply(timer.trigger());
+            F future = scheduling.apply(timer.timekeeper(), timer.trigger());
             timer.scheduledAs(future);
             return future;
         }
@@ -170,7 +172,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         @Override
         @SuppressWarnings("NullAway") // A trigger without any time has no future.
         public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-            return redirect(task, runnable -> scheduler.schedule(runnable, trigger));
+            return redirect(task, (target, runnable) -> target.schedule(runnable, trigger));
         }
 
         @Override
@@ -180,22 +182,22 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
 
         @Override
         public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant startTime, Duration period) {
-            return redirect(task, runnable -> scheduler.scheduleAtFixedRate(runnable, startTime, period));
+            return redirect(task, (target, runnable) -> target.scheduleAtFixedRate(runnable, startTime, period));
         }
 
         @Override
         public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
-            return redirect(task, runnable -> scheduler.scheduleAtFixedRate(runnable, period));
+            return redirect(task, (target, runnable) -> target.scheduleAtFixedRate(runnable, period));
         }
 
         @Override
         public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant startTime, Duration delay) {
-            return redirect(task, runnable -> scheduler.scheduleWithFixedDelay(runnable, startTime, delay));
+            return redirect(task, (target, runnable) -> target.scheduleWithFixedDelay(runnable, startTime, delay));
         }
 
         @Override
         public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
-            return redirect(task, runnable -> scheduler.scheduleWithFixedDelay(runnable, delay));
+            return redirect(task, (target, runnable) -> target.scheduleWithFixedDelay(runnable, delay));
         }
     }
 }

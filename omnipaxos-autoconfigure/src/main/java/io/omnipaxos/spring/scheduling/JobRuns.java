@@ -4,13 +4,16 @@ import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.scheduling.JobWriter.Result;
+import io.omnipaxos.spring.scheduling.Run.State;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The runs of a job on this node, from their claim until the log has their result or their return. Each holds an admission for that
@@ -18,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobRuns {
 
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
     private final JobWriter writer;
     private final JobJournal journal;
     private final boolean rerunInterrupted;
 
     private final List<Run> active = new ArrayList<>();
+    private final List<Run> abandoned = new ArrayList<>();
     private final Queue<Run> unstarted = new ArrayDeque<>();
     private final Queue<Finished> finished = new ArrayDeque<>();
 
@@ -34,15 +40,23 @@ final class JobRuns {
         this.rerunInterrupted = rerunInterrupted;
     }
 
-    Run add(Run run) {
+    void add(Run run) {
         active.add(run);
-        run.timer().occupy();
-        return run;
+    }
+
+    /** The runs that are claimed and not over, the oldest first. */
+    List<Run> active() {
+        return List.copyOf(active);
+    }
+
+    /** The abandoned runs whose work continues. */
+    List<Run> abandoned() {
+        return List.copyOf(abandoned);
     }
 
     /** A queued {@code @Async} call does not count, because its executor may have discarded it. */
     boolean isIdle() {
-        return active.stream().allMatch(Run::isQueued);
+        return active.stream().allMatch(run -> run.state() == State.QUEUED);
     }
 
     /** The log has refused the claim, so there is nothing to return. */
@@ -50,10 +64,48 @@ final class JobRuns {
         active.remove(run);
     }
 
-    /** The method was surely not called, so its time can go back to the schedule. */
-    void notStarted(Run run) {
-        active.remove(run);
-        run.timer().returned();
+    /** A handover does not wait for queued calls. The next leader runs their times. */
+    void withdrawQueued(JobLeadership tenure) {
+        active().stream().filter(run -> !tenure.admits(run.id().token())).forEach(Run::withdrawIfQueued);
+    }
+
+    /**
+     * Follows a run into its current state.
+     *
+     * @param holdsLease whether this node still has the lease of the run's token
+     * @param superseded whether a later leader has already recorded the run as interrupted
+     */
+    void changed(Run run, boolean holdsLease, boolean superseded) {
+        State state = run.state();
+        int position = active.indexOf(run);
+        if (!state.isOver()) {
+            if (position < 0) {
+                active.add(run);
+            }
+        } else if (position >= 0) {
+            List<Run> earlier = List.copyOf(active.subList(0, position));
+            active.remove(position);
+            if (state == State.RETURNED) {
+                returned(run);
+                return;
+            }
+            if (state == State.ABANDONED) {
+                abandoned.add(run);
+            } else if (run.hasWorked()) {
+                failDiscarded(earlier);
+            }
+            record(run, run.report(holdsLease), superseded);
+        }
+        if (state == State.ABANDONED && !run.isWorking() && abandoned.remove(run)) {
+            LOGGER.warn(
+                    "The abandoned run of the job {} for {} has ended after {}. Its recorded outcome stays",
+                    run.job(),
+                    Instant.ofEpochMilli(run.claim().scheduledAt()),
+                    run.elapsed());
+        }
+    }
+
+    private void returned(Run run) {
         if (run.isRecorded()) {
             unstarted.add(run);
         } else {
@@ -61,35 +113,24 @@ final class JobRuns {
         }
     }
 
-    /** A handover does not wait for queued calls. The next leader runs their times. */
-    void abandonQueued(JobLeadership tenure) {
-        for (Run run : List.copyOf(active)) {
-            if (!tenure.admits(run.id().token()) && run.abandonIfQueued()) {
-                notStarted(run);
+    /** An executor does not report that it has discarded a task. */
+    private static void failDiscarded(List<Run> earlier) {
+        for (Run run : earlier) {
+            if (run.state() == State.QUEUED) {
+                run.failIfQueued(new RejectedExecutionException(
+                        "The executor of @Async has not started this run, although a later one has ended"));
             }
         }
     }
 
-    /**
-     * Also ends the earlier runs that are still queued, because an executor does not report that it has discarded a task.
-     *
-     * @param superseded whether a later leader has already recorded the run as interrupted
-     */
-    void ended(Run run, Outcome outcome, Duration duration, @Nullable Throwable failure, boolean superseded) {
-        for (Run earlier : List.copyOf(active.subList(0, active.indexOf(run)))) {
-            if (earlier.endIfQueued()) {
-                Exception discarded = new RejectedExecutionException(
-                        "The executor of @Async has not started this run, although a later one has ended");
-                record(earlier, Outcome.FAILED, Duration.ZERO, discarded, superseded);
-            }
-        }
-        record(run, outcome, duration, failure, superseded);
-    }
-
-    private void record(Run run, Outcome outcome, Duration duration, @Nullable Throwable failure, boolean superseded) {
-        active.remove(run);
+    private void record(Run run, Run.Result result, boolean superseded) {
+        Outcome outcome = result.outcome();
+        Duration duration = result.duration();
+        Throwable failure = result.failure();
         String error = failure == null ? null : FailureText.of(failure);
-        journal.ended(run.claim(), outcome, superseded);
+        if (result.isNews()) {
+            journal.ended(run.claim(), outcome, superseded);
+        }
         if (run.isRecorded()) {
             finished.add(new Finished(
                     run, new JobCommand.Finish(run.id(), outcome, duration.toMillis(), error, rerunInterrupted)));

@@ -7,17 +7,13 @@ import io.omnipaxos.spring.guard.LeaderOnlyRules;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.lang.reflect.Method;
 import java.time.ZoneId;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.PointcutAdvisor;
-import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -119,7 +115,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         JobOptions options = options(method, bean);
         JobRegistrar.Declaration declaration = options == null
                 ? null
-                : new JobRegistrar.Declaration(options, method, zone(scheduled), isAsynchronous(method, bean));
+                : new JobRegistrar.Declaration(options, method, zone(scheduled), AsyncCalls.follow(method, bean));
         registrar.declare(declaration, () -> super.processScheduled(scheduled, method, bean));
     }
 
@@ -187,19 +183,6 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     private String resolve(String value) {
         return Objects.requireNonNullElse(resolver.resolveStringValue(value), "")
                 .strip();
-    }
-
-    private static boolean isAsynchronous(Method method, @Nullable Object bean) {
-        if (!(bean instanceof Advised proxy)) {
-            return false;
-        }
-        Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
-        return Arrays.stream(proxy.getAdvisors())
-                        .anyMatch(advisor -> advisor instanceof PointcutAdvisor async
-                                && async.getAdvice() instanceof AsyncExecutionInterceptor
-                                && async.getPointcut().getClassFilter().matches(type)
-                                && async.getPointcut().getMethodMatcher().matches(method, type))
-                || isAsynchronous(method, AopProxyUtils.getSingletonTarget(bean));
     }
 
     private static OmniPaxosStartupException fault(String description, String action) {

@@ -2,6 +2,8 @@ package io.omnipaxos.spring.scheduling;
 
 import java.lang.reflect.Method;
 import java.time.Clock;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
@@ -10,6 +12,7 @@ import org.springframework.scheduling.TaskScheduler;
  * @param runnable calls the method through the bean's proxy
  * @param asynchronous whether that call only submits the method to an executor
  * @param scheduler where it runs
+ * @param threads of that scheduler
  * @param clock of that scheduler
  * @param overlaps whether that scheduler starts a run while the previous one continues
  * @param atStartup whether it was scheduled when the application started
@@ -20,6 +23,14 @@ record JobTask(
         Runnable runnable,
         boolean asynchronous,
         TaskScheduler scheduler,
+        SchedulerThreads threads,
         Clock clock,
         boolean overlaps,
-        boolean atStartup) {}
+        boolean atStartup) {
+
+    /** The qualifier that selects the scheduler. */
+    @Nullable
+    String qualifier() {
+        return runnable instanceof SchedulingAwareRunnable aware ? aware.getQualifier() : null;
+    }
+}

@@ -4,51 +4,99 @@ import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Trigger;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
+import io.omnipaxos.spring.scheduling.Run.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.SchedulingAwareRunnable;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 
-/** One schedule of a job on this node: its scheduler threads, and the runs that occupy it. Guarded by the job. */
+/**
+ * One schedule of a job on this node: its requests for a scheduler thread, and the runs that occupy it. Guarded by the job.
+ *
+ * <p>Spring's timer only signals that a time has come. Each run then gets a {@link Firing} of its own on the application's
+ * scheduler. Periods that are too short for a record have nothing to claim, and run on Spring's timer itself.
+ */
 final class JobTimer {
 
     /** A claim that finds no scheduler thread within this time is returned, so that a crash or a handover cannot lose it. */
     private static final long MAX_UNSTARTED_MILLIS = 2000;
 
-    private final Job job;
+    /** What a timer calls. */
+    interface Owner {
+
+        /** Spring's timer has fired. */
+        void signal(JobTimer timer);
+
+        /** The scheduler has called a firing. */
+        void fire(JobTimer timer, Firing firing);
+
+        /** The scheduler has returned from a firing. Must not block. */
+        void tickSoon();
+    }
+
+    private final Owner owner;
     private final JobTask task;
+    private final TaskScheduler timekeeper;
     private final long registeredAt;
-
-    /** Scheduler threads that wait for a claim. */
-    private final Queue<CompletableFuture<@Nullable Run>> threads = new ArrayDeque<>();
-
     private volatile @Nullable Future<?> springTimer;
-    private boolean wakeUpPending;
-    private Ahead ahead = Ahead.ALLOWED;
-    private @Nullable Run unstarted;
 
-    private int occupants;
+    /** The firing that has no run yet. */
+    private @Nullable Firing waiting;
+
+    private Demand demand = Demand.NONE;
+    private final Map<Run, Firing> firings = new LinkedHashMap<>();
+    private @Nullable Run unstarted;
+    private long unstartedSince;
+
+    private final List<Run> occupants = new ArrayList<>();
+
+    /** Abandoned runs that still hold a scheduler thread. */
+    private final List<Run> hung = new ArrayList<>();
+
+    /** Since when a run without a record is due that Spring's timer could not start itself. */
+    private long owedSince = Schedule.NEVER;
+
+    private long vacatedAt = Schedule.LONG_AGO;
     private @Nullable Claim scheduled;
     private long scheduledUntil = Schedule.LONG_AGO;
     private boolean punctual;
     private long lastUnrecorded = Schedule.LONG_AGO;
     private long lastCatchUp = Schedule.LONG_AGO;
 
-    /** Whether the next run is claimed before a scheduler thread asks for it. */
-    private enum Ahead {
-        ALLOWED,
-        REQUESTED,
-        USED
+    /** Whether the waiting firing wants a claim. */
+    private enum Demand {
+        /** It has no thread yet. */
+        NONE,
+        /** It has no thread yet, but so many runs are due that they are claimed together. */
+        AHEAD,
+        /** That was tried once. */
+        AHEAD_USED,
+        /** It was called, or the scheduler has skipped it. */
+        NOW
     }
 
-    JobTimer(Job job, JobTask task) {
-        this.job = job;
+    /** @param executor of the node's jobs, which keeps the time of recorded schedules if it can */
+    JobTimer(Owner owner, JobTask task, Executor executor) {
+        this.owner = owner;
         this.task = task;
         this.registeredAt = task.clock().millis();
+        if (task.schedule().isRecorded() && executor instanceof ScheduledExecutorService ticker) {
+            ConcurrentTaskScheduler own = new ConcurrentTaskScheduler(ticker);
+            own.setClock(task.clock());
+            this.timekeeper = own;
+        } else {
+            this.timekeeper = task.scheduler();
+        }
     }
 
     JobTask task() {
@@ -61,7 +109,12 @@ final class JobTimer {
 
     /** What Spring's own timer runs in place of the task. */
     Runnable trigger() {
-        return new Firing(true);
+        return new Signal();
+    }
+
+    /** Where Spring's own timer runs. */
+    TaskScheduler timekeeper() {
+        return timekeeper;
     }
 
     void scheduledAs(@Nullable Future<?> future) {
@@ -105,93 +158,163 @@ final class JobTimer {
 
     /** Whether a run keeps the next one from starting. */
     boolean isOccupied() {
-        return occupants > 0 && !task.overlaps();
+        return !occupants.isEmpty() && !task.overlaps();
     }
 
-    /** Asks the scheduler for a thread, because a run is due at another time than Spring's timer fires. */
+    /** Whether a run that Spring's timer has not started itself keeps it from starting one. */
+    boolean isOccupiedByFiring() {
+        return isOccupied() && occupants.stream().anyMatch(run -> run.isRecorded() || firings.containsKey(run));
+    }
+
+    // From a due time to a thread with a claim
+
+    /** Asks the scheduler for a thread. */
     void wakeUp(long now) {
-        if (!wakeUpPending) {
+        if (waiting == null) {
+            Firing firing = new Firing(task, called -> owner.fire(this, called));
+            waiting = firing;
+            demand = Demand.NONE;
             try {
-                Future<?> unused = task.scheduler().schedule(new Firing(false), Instant.ofEpochMilli(now));
-                wakeUpPending = true;
-            } catch (RejectedExecutionException shuttingDown) {
-                // The time stays unclaimed for the next leader.
+                firing.submit(now, owner::tickSoon);
+            } catch (RuntimeException failure) {
+                waiting = null;
+                // During a shutdown the time stays unclaimed for the next leader.
+                if (!(failure instanceof RejectedExecutionException)) {
+                    throw failure;
+                }
             }
         }
     }
 
-    void wokenUp() {
-        wakeUpPending = false;
-    }
-
     /** Returns whether a due run waits for a scheduler thread and has not been claimed ahead yet. */
     boolean canClaimAhead() {
-        return wakeUpPending && ahead == Ahead.ALLOWED;
+        return waiting != null && demand == Demand.NONE && unstarted == null;
     }
 
     void claimAhead() {
-        ahead = canClaimAhead() ? Ahead.REQUESTED : ahead;
+        demand = canClaimAhead() ? Demand.AHEAD : demand;
     }
 
-    /** Called by a scheduler thread. The result is null if there is nothing to run. */
-    CompletableFuture<@Nullable Run> awaitClaim() {
-        Run claimed = unstarted;
-        unstarted = null;
-        ahead = Ahead.ALLOWED;
-        if (claimed != null) {
-            return CompletableFuture.completedFuture(claimed);
+    /** The firing needs its run now. */
+    void demand(Firing firing, long now) {
+        if (firing.equals(waiting)) {
+            demand = Demand.NOW;
+            Run claimed = unstarted;
+            if (claimed != null) {
+                unstarted = null;
+                claimed(claimed, now);
+            }
         }
-        CompletableFuture<@Nullable Run> thread = new CompletableFuture<>();
-        threads.add(thread);
-        return thread;
     }
 
     boolean wantsClaim() {
-        return !threads.isEmpty() || ahead == Ahead.REQUESTED;
+        return hasThread() || (waiting != null && demand == Demand.AHEAD);
     }
 
-    void claimed(Run run) {
-        CompletableFuture<@Nullable Run> thread = threads.poll();
-        if (thread == null) {
-            ahead = Ahead.USED;
-            unstarted = run;
-        } else {
-            thread.complete(run);
+    boolean hasThread() {
+        return waiting != null && demand == Demand.NOW && !waiting.isAssigned();
+    }
+
+    void claimed(Run run, long now) {
+        Firing firing = waiting;
+        if (firing != null && demand == Demand.NOW) {
+            waiting = null;
+            if (firing.assign(run)) {
+                firings.put(run, firing);
+                return;
+            }
         }
+        demand = Demand.AHEAD_USED;
+        unstarted = run;
+        unstartedSince = now;
     }
 
     void nothingClaimed() {
-        ahead = ahead == Ahead.REQUESTED ? Ahead.USED : ahead;
-        threads.forEach(thread -> thread.complete(null));
-        threads.clear();
+        if (waiting != null && demand == Demand.NOW) {
+            waiting.assign(null);
+            waiting = null;
+        }
+        demand = demand == Demand.AHEAD ? Demand.AHEAD_USED : demand;
     }
 
-    /** Whether a run was claimed ahead and has no thread yet. */
+    /** Whether a run is claimed and has no thread yet. */
     boolean hasUnstarted() {
         return unstarted != null;
     }
 
-    /** Removes the run that was claimed ahead if it can wait no longer. */
-    @Nullable
-    Run pollOverdueClaim(JobLeadership leadership) {
-        Run run = unstarted;
-        boolean canWait = run != null
-                && leadership.isAdmitting()
-                && !isCancelled()
-                && Math.abs(leadership.now() - run.claim().startedAt()) < MAX_UNSTARTED_MILLIS;
-        if (canWait) {
-            return null;
+    /**
+     * Follows what the scheduler does with the firings.
+     *
+     * @param begin begins a run that the scheduler has skipped, so that it is recorded
+     */
+    void follow(JobLeadership tenure, Consumer<Run> begin) {
+        long now = tenure.now();
+        Run overdue = unstarted;
+        if (overdue != null
+                && (!tenure.isAdmitting() || isCancelled() || Math.abs(now - unstartedSince) >= MAX_UNSTARTED_MILLIS)) {
+            overdue.giveBack();
         }
-        unstarted = null;
-        return run;
+        if (waiting != null && waiting.isAssigned()) {
+            waiting = null;
+        } else if (waiting != null && waiting.isOver(now)) {
+            demand(waiting, now);
+        }
+        for (Run run : List.copyOf(firings.keySet())) {
+            Firing firing = firings.get(run);
+            if (firing != null && firing.isOver(now)) {
+                firings.remove(run);
+                begin.accept(run);
+                vacate(run, now);
+                run.expectNoCalls();
+            } else if (firing != null && !firing.holdsThread() && run.state() != State.CLAIMED) {
+                vacate(run, now);
+            }
+        }
+        if (unstarted != null) {
+            wakeUp(now);
+        }
     }
 
-    void occupy() {
-        occupants++;
+    // Runs without a record
+
+    /** Returns false if a run was owed already. */
+    boolean owe(long now) {
+        boolean isFirst = owedSince == Schedule.NEVER;
+        owedSince = now;
+        return isFirst;
+    }
+
+    /** Forgets a run that was owed at this time or before. */
+    void forgiveUntil(long time) {
+        owedSince = owedSince <= time ? Schedule.NEVER : owedSince;
+    }
+
+    /** Whether a run without a record can start. Spring's timer does not fire while an abandoned run holds it. */
+    boolean isOwed(long now) {
+        if (isOccupied() || isCancelled()) {
+            return false;
+        }
+        if (!(schedule() instanceof PeriodicSchedule periodic)) {
+            return owedSince != Schedule.NEVER;
+        }
+        boolean timerIsHeld =
+                !periodic.isRecorded() && !task.overlaps() && hung.stream().anyMatch(run -> !run.isRecorded());
+        if (owedSince == Schedule.NEVER && !timerIsHeld) {
+            return false;
+        }
+        long since = Math.abs(now - (periodic.fixedDelay() ? vacatedAt : lastUnrecorded));
+        return (!timerIsHeld && !periodic.fixedDelay())
+                || Duration.ofMillis(since).compareTo(periodic.period()) >= 0;
     }
 
     void ranUnrecorded(Claim claim) {
         lastUnrecorded = Math.max(claim.startedAt(), claim.scheduledAt());
+    }
+
+    // The runs that occupy the schedule
+
+    void occupy(Run run) {
+        occupants.add(run);
     }
 
     void begin(Run run, long gapEnd) {
@@ -204,36 +327,46 @@ final class JobTimer {
         lastCatchUp = claim.trigger() == Trigger.CATCH_UP ? gapEnd : lastCatchUp;
     }
 
-    /** The scheduler thread is free again, or the claim was returned. */
+    /** The scheduler thread is free again, or the run is over. */
     void vacate(Run run, long now) {
-        occupants--;
-        if (run.claim().equals(scheduled)) {
-            scheduledUntil = now;
+        if (occupants.remove(run)) {
+            vacatedAt = now;
+            scheduledUntil = run.claim().equals(scheduled) ? now : scheduledUntil;
         }
     }
 
-    /** A time that goes back to the schedule must not count as one that passed during a run. */
-    void returned() {
-        scheduledUntil = scheduledUntil == Schedule.NEVER ? Schedule.NEVER : Schedule.LONG_AGO;
+    /** Follows a run into its current state. */
+    void changed(Run run, long now) {
+        State state = run.state();
+        if (!state.isOver()) {
+            return;
+        }
+        if (state == State.ABANDONED && occupants.contains(run) && run.holdsSchedulerThread()) {
+            hung.add(run);
+            task.threads().addSpares(1);
+        } else if (!run.holdsSchedulerThread() && hung.remove(run)) {
+            task.threads().addSpares(-1);
+        }
+        vacate(run, now);
+        firings.remove(run);
+        unstarted = run.equals(unstarted) ? null : unstarted;
+        // A time that goes back to the schedule must not count as one that passed during a run.
+        if (state == State.RETURNED && scheduledUntil != Schedule.NEVER) {
+            scheduledUntil = Schedule.LONG_AGO;
+        }
     }
 
     /** Keeps the qualifier that selects the scheduler, and the name that logs and task decorators show. */
-    private final class Firing implements SchedulingAwareRunnable {
-
-        private final boolean bySpring;
-
-        Firing(boolean bySpring) {
-            this.bySpring = bySpring;
-        }
+    private final class Signal implements SchedulingAwareRunnable {
 
         @Override
         public void run() {
-            job.fire(JobTimer.this, bySpring);
+            owner.signal(JobTimer.this);
         }
 
         @Override
         public @Nullable String getQualifier() {
-            return task.runnable() instanceof SchedulingAwareRunnable aware ? aware.getQualifier() : null;
+            return task.qualifier();
         }
 
         @Override

@@ -12,7 +12,10 @@ final class JobWriter {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(JobWriter.class);
 
-    private final Job job;
+    private final String job;
+    private final Object lock;
+    private final Consumer<Result> listener;
+    private final AppendPace pace;
     private final JobEnvironment environment;
     private long sequence;
     private boolean busy;
@@ -25,8 +28,12 @@ final class JobWriter {
         UNKNOWN
     }
 
-    JobWriter(Job job, JobEnvironment environment) {
+    /** @param listener called with the lock after each command */
+    JobWriter(String job, Object lock, Consumer<Result> listener, AppendPace pace, JobEnvironment environment) {
         this.job = job;
+        this.lock = lock;
+        this.listener = listener;
+        this.pace = pace;
         this.environment = environment;
     }
 
@@ -41,19 +48,18 @@ final class JobWriter {
     /** @param then called with the job's lock */
     void write(JobCommand command, Consumer<Result> then) {
         busy = true;
-        CompletableFuture<Boolean> unused = environment
-                .append(job.name(), command)
-                .whenComplete((accepted, failure) -> {
-                    if (failure != null) {
-                        LOGGER.debug(
-                                "Could not write {} for the job {}: {}", command, job.name(), failure.getMessage());
-                    }
-                    Result result = failure != null ? Result.UNKNOWN : accepted ? Result.ACCEPTED : Result.REFUSED;
-                    synchronized (job) {
-                        busy = false;
-                        then.accept(result);
-                        job.written(result);
-                    }
-                });
+        long began = pace.began();
+        CompletableFuture<Boolean> unused = environment.append(job, command).whenComplete((accepted, failure) -> {
+            pace.ended(began, failure == null);
+            if (failure != null) {
+                LOGGER.debug("Could not write {} for the job {}: {}", command, job, failure.getMessage());
+            }
+            Result result = failure != null ? Result.UNKNOWN : accepted ? Result.ACCEPTED : Result.REFUSED;
+            synchronized (lock) {
+                busy = false;
+                then.accept(result);
+                listener.accept(result);
+            }
+        });
     }
 }

@@ -9,7 +9,6 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
-import io.omnipaxos.spring.node.BeanLeadership;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,9 +20,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +47,10 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
 
     private final JobEnvironment environment;
     private final LeadershipResolver leaderships;
-    private final @Nullable ScheduledExecutorService ticker;
+    private final @Nullable ScheduledThreadPoolExecutor ticker;
     private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
+    private final AppendPace pace = new AppendPace();
     private volatile Clock clock = Clock.systemUTC();
     private volatile @Nullable JobEventPublisher publisher;
     private long ticks;
@@ -75,7 +74,8 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
             Leaderships leaderships,
             LeaderOnlyCalls calls,
             Duration gracePeriod) {
-        this.ticker = Executors.newSingleThreadScheduledExecutor(new DaemonThreadFactory("jobs"));
+        this.ticker = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("jobs"));
+        ticker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.environment =
                 new JobEnvironment(log, records, calls, ticker, new CompletableFuture<>(), TICK, gracePeriod);
         this.leaderships = new LeadershipResolver(() -> leadership, () -> leaderships);
@@ -218,12 +218,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     }
 
     private Job create(JobOptions options, Clock jobClock) {
-        Leadership own = leaderships.get(options.leadership());
-        // A name always has run records, so its first holder makes up the first run. Waiting for a vacant name would
-        // block the
-        // scheduler.
-        Runnable firstLeader = own instanceof BeanLeadership ofNode ? ofNode::awaitFirstLeader : () -> {};
-        return new Job(options, own, firstLeader, jobClock, environment);
+        return new Job(options, leaderships.get(options.leadership()), pace, jobClock, environment);
     }
 
     void tick() {

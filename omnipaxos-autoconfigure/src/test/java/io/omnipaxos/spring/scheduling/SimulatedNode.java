@@ -25,9 +25,11 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 import org.springframework.util.ReflectionUtils;
@@ -51,6 +53,7 @@ final class SimulatedNode implements Leadership {
     Supplier<Fault> faults = () -> Fault.NONE;
     Runnable work = () -> {};
     JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false);
+    Consumer<Runnable> wrapper = Runnable::run;
     boolean frozen;
     boolean asynchronous;
 
@@ -149,7 +152,14 @@ final class SimulatedNode implements Leadership {
 
     private SimulatedNode schedule(Schedule schedule, Instant first, UnaryOperator<Instant> next) {
         TaskScheduler scheduler = stub(TaskScheduler.class, (method, arguments) -> {
-            schedulerQueue.add((Runnable) arguments[0]);
+            schedulerQueue.add(() -> {
+                try {
+                    wrapper.accept((Runnable) arguments[0]);
+                } finally {
+                    Instant now = clock.instant();
+                    ((Trigger) arguments[1]).nextExecution(new SimpleTriggerContext(now, now, now));
+                }
+            });
             return null;
         });
         Runnable method = () -> {
@@ -165,6 +175,7 @@ final class SimulatedNode implements Leadership {
                         method,
                         asynchronous,
                         scheduler,
+                        new SchedulerThreads(scheduler),
                         clock,
                         false,
                         true));

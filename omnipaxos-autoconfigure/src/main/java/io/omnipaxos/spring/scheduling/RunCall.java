@@ -1,0 +1,287 @@
+package io.omnipaxos.spring.scheduling;
+
+import io.omnipaxos.internal.fencing.JobRun;
+import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.spring.guard.CallObserver;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a job's method through its proxy, with all retries. It is at work while a scheduler thread or the executor of
+ * {@code @Async} is in it, or the guard has admitted an attempt that has not completed. Thread-safe.
+ */
+final class RunCall implements CallObserver, JobRun {
+
+    /** What became of the latest attempt. */
+    private enum Attempt {
+        /** Is on its way to the executor of {@code @Async}, or in its queue. */
+        QUEUED,
+        /** Has not reached the guard. */
+        NONE,
+        /** The guard has refused the first one. */
+        REFUSED,
+        ADMITTED,
+        /** Was admitted, but other advice has skipped the method. */
+        SKIPPED,
+        /** The guard has refused a later one. */
+        RETRY_REFUSED
+    }
+
+    private final RunIdentity run;
+    private final JobTask task;
+    private final Runnable listener;
+    private final CompletableFuture<RuntimeException> cancellation = new CompletableFuture<>();
+
+    private final List<Thread> threads = new ArrayList<>();
+    private final Set<Thread> interruptedThreads = new HashSet<>();
+    private boolean onScheduler = true;
+    private int openAttempts;
+    private Attempt attempt;
+    private boolean barred;
+    private @Nullable Throwable failure;
+    private long lastActiveNanos = System.nanoTime();
+    private volatile boolean cutShort;
+
+    /**
+     * @param listener called when the call may have begun or ceased to work, without its lock
+     */
+    RunCall(RunIdentity run, JobTask task, Runnable listener) {
+        this.run = run;
+        this.task = task;
+        this.listener = listener;
+        this.attempt = task.asynchronous() ? Attempt.QUEUED : Attempt.NONE;
+    }
+
+    // Threads
+
+    void onScheduler(Runnable call) {
+        Throwable thrown = null;
+        try {
+            if (enter(false)) {
+                call.run();
+            }
+        } catch (Throwable failed) {
+            thrown = failed;
+            throw failed;
+        } finally {
+            leave(thrown, true);
+        }
+    }
+
+    /** Continues the call on the executor of {@code @Async}, outside the advice that retries it. */
+    @Nullable
+    Object onExecutor(MethodInvocation invocation) throws Throwable {
+        Throwable thrown = null;
+        try {
+            return enter(true) ? invocation.proceed() : null;
+        } catch (Throwable failed) {
+            thrown = failed;
+            throw failed;
+        } finally {
+            leave(thrown, false);
+        }
+    }
+
+    private boolean enter(boolean executor) {
+        synchronized (this) {
+            if (barred) {
+                return false;
+            }
+            threads.add(Thread.currentThread());
+            if (executor) {
+                dequeue();
+            }
+        }
+        listener.run();
+        return true;
+    }
+
+    private void leave(@Nullable Throwable thrown, boolean scheduler) {
+        Thread thread = Thread.currentThread();
+        synchronized (this) {
+            threads.remove(thread);
+            if (interruptedThreads.remove(thread)) {
+                // Work that ignored or restored the interrupt must not leave it to the thread's next task.
+                boolean unused = Thread.interrupted();
+            }
+            onScheduler &= !scheduler;
+            failure = thrown == null ? failure : thrown;
+            lastActiveNanos = System.nanoTime();
+        }
+        listener.run();
+    }
+
+    /** Also forgets that the executor was thought to have discarded the call. */
+    private void dequeue() {
+        if (attempt == Attempt.QUEUED) {
+            attempt = Attempt.NONE;
+            failure = null;
+        }
+    }
+
+    /** Interrupts a thread only while it is in this call. */
+    void stop() {
+        synchronized (this) {
+            barred = true;
+            interruptedThreads.addAll(threads);
+            interruptedThreads.forEach(Thread::interrupt);
+        }
+        cancellation.complete(new CancellationException("the run of the job " + run.job() + " was stopped"));
+    }
+
+    synchronized void withdrawIfQueued() {
+        if (isQueued()) {
+            barred = true;
+            refuse();
+        }
+    }
+
+    synchronized void failIfQueued(Throwable discarded) {
+        failure = isQueued() ? discarded : failure;
+    }
+
+    // What the guards report
+
+    /** A new call during the method is one of another bean with the same method name. */
+    @Override
+    public synchronized boolean observes(Method method, boolean retry) {
+        return (barred || attempt == Attempt.QUEUED || isWorking()) && (retry || openAttempts == 0) && isOwn(method);
+    }
+
+    private boolean isOwn(Method method) {
+        return method.getName().equals(task.method().getName())
+                && method.getParameterCount() == task.method().getParameterCount();
+    }
+
+    @Override
+    public boolean admit() {
+        synchronized (this) {
+            if (barred) {
+                return false;
+            }
+            attempt = Attempt.ADMITTED;
+            openAttempts++;
+        }
+        listener.run();
+        return true;
+    }
+
+    @Override
+    public void refused() {
+        synchronized (this) {
+            if (!barred) {
+                refuse();
+            }
+        }
+        listener.run();
+    }
+
+    private void refuse() {
+        dequeue();
+        attempt = wasAdmitted() ? Attempt.RETRY_REFUSED : Attempt.REFUSED;
+    }
+
+    @Override
+    public synchronized void skipped(Class<?> type, Method method) {
+        if (attempt == Attempt.ADMITTED
+                && isOwn(method)
+                && task.method().getDeclaringClass().isAssignableFrom(type)) {
+            attempt = Attempt.SKIPPED;
+        }
+    }
+
+    @Override
+    public void onStop(Consumer<RuntimeException> action) {
+        CompletableFuture<Void> unused = cancellation.thenAccept(action);
+    }
+
+    @Override
+    public void completed(@Nullable Throwable thrown) {
+        synchronized (this) {
+            openAttempts--;
+            failure = thrown;
+            lastActiveNanos = System.nanoTime();
+        }
+        listener.run();
+    }
+
+    // For fencing
+
+    @Override
+    public String jobName() {
+        return run.job();
+    }
+
+    @Override
+    public long scheduledAt() {
+        return run.claim().scheduledAt();
+    }
+
+    @Override
+    public boolean isRecorded() {
+        return run.isRecorded();
+    }
+
+    @Override
+    public boolean isOnRecord(long time) {
+        return run.isOnRecord(time);
+    }
+
+    @Override
+    public void cutShort() {
+        cutShort = true;
+    }
+
+    // For the run
+
+    synchronized boolean isWorking() {
+        return onScheduler || !threads.isEmpty() || openAttempts > 0;
+    }
+
+    synchronized boolean isOnScheduler() {
+        return onScheduler;
+    }
+
+    synchronized boolean isQueued() {
+        return attempt == Attempt.QUEUED && failure == null && !onScheduler;
+    }
+
+    synchronized boolean wasRefused() {
+        return attempt == Attempt.REFUSED;
+    }
+
+    synchronized boolean wasAdmitted() {
+        return attempt == Attempt.ADMITTED || attempt == Attempt.SKIPPED || attempt == Attempt.RETRY_REFUSED;
+    }
+
+    synchronized boolean wasSkipped() {
+        return attempt == Attempt.SKIPPED;
+    }
+
+    boolean wasCutShort() {
+        return cutShort;
+    }
+
+    /** The guard skips an attempt by returning normally. */
+    synchronized @Nullable Throwable failure() {
+        return failure == null && (attempt == Attempt.REFUSED || attempt == Attempt.RETRY_REFUSED)
+                ? new NotLeaderException("a call or a retry was skipped, because the leadership has ended", null)
+                : failure;
+    }
+
+    synchronized long lastActiveNanos() {
+        return lastActiveNanos;
+    }
+
+    synchronized List<Thread> threads() {
+        return List.copyOf(threads);
+    }
+}

@@ -1,0 +1,26 @@
+package io.omnipaxos.spring.scheduling;
+
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.Turn;
+import java.util.function.Supplier;
+
+/**
+ * The place of a run in the record of its job.
+ *
+ * @param id its sequence is 0 if the run is not claimed in the log
+ * @param previousCursor where the schedule continues if the claim is returned
+ * @param jobRecord reads the current record
+ */
+record RunIdentity(String job, Turn id, Claim claim, long previousCursor, Supplier<JobRecord> jobRecord) {
+
+    boolean isRecorded() {
+        return id.sequence() != 0;
+    }
+
+    /** A record without this run proves nothing, because the node may be replaying its log after a restart. */
+    boolean isOnRecord(long time) {
+        JobRecord record = jobRecord.get();
+        return record.runs().stream().noneMatch(run -> run.id().equals(id)) || record.mentions(time);
+    }
+}
