@@ -21,7 +21,7 @@ function lastRunOf({ lastRun: run, recorded }) {
     return recorded ? 'none yet' : 'known only to its leader';
   }
   const duration = run.duration ? ` in ${span(millis(run.duration))}` : '';
-  return `${run.outcome.toLowerCase()}${duration}: ${moment(run.startedAt)}, node ${run.node}, token ${run.fencingToken}`;
+  return `${run.outcome.toLowerCase().replace('_', ' ')}${duration}: ${moment(run.startedAt)}, node ${run.node}, token ${run.fencingToken}`;
 }
 
 /** Rows are kept, so that an update neither steals the focus nor swallows a click. */

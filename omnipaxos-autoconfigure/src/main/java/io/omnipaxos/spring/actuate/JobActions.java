@@ -2,15 +2,20 @@ package io.omnipaxos.spring.actuate;
 
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 
 /** The endpoint's actions on scheduled jobs, which any node accepts. */
 final class JobActions {
 
-    private static final Set<String> ACTIONS = Set.of("run-job", "pause-job", "resume-job");
+    private static final String RERUN = "rerun-job";
+    private static final String CANCEL = "cancel-job";
+    private static final Set<String> ACTIONS = Set.of("run-job", "pause-job", "resume-job", RERUN, CANCEL);
     private static final int MAX_LISTED = 20;
 
     private JobActions() {}
@@ -21,12 +26,22 @@ final class JobActions {
     }
 
     static CompletableFuture<ActionDescription> begin(
-            @Nullable ScheduledJobs jobs, @Nullable String action, @Nullable String job, boolean leaderKnown)
+            @Nullable ScheduledJobs jobs,
+            @Nullable String action,
+            @Nullable String job,
+            @Nullable String time,
+            boolean leaderKnown)
             throws ActionRefusedException {
+        if (time != null && !RERUN.equals(action)) {
+            throw new ActionRefusedException(
+                    400,
+                    "time applies only to rerun-job, as in"
+                            + " {\"action\":\"rerun-job\",\"job\":\"billing.close\",\"time\":\"2027-03-01T01:00:00Z\"}");
+        }
         if (action == null || !ACTIONS.contains(action) || job == null || job.isBlank()) {
             throw new ActionRefusedException(
                     400,
-                    "write run-job, pause-job or resume-job and the job's name, as in"
+                    "write run-job, pause-job, resume-job, rerun-job or cancel-job and the job's name, as in"
                             + " {\"action\":\"pause-job\",\"job\":\"billing.close\"}");
         }
         if (jobs == null) {
@@ -34,6 +49,20 @@ final class JobActions {
                     409, "this node keeps no run records: omnipaxos.scheduling.record-runs is false");
         }
         JobStatus status = jobs.find(job.strip()).orElseThrow(() -> unknown(jobs, job));
+        String name = status.name();
+        if (action.equals(RERUN)) {
+            Instant scheduled = JobTime.parse(time);
+            return done(
+                    explained(jobs.rerun(name, scheduled)),
+                    action,
+                    name + " reruns " + scheduled + " on its leader as soon as it is idle");
+        }
+        if (action.equals(CANCEL)) {
+            return done(
+                    explained(jobs.cancel(name)),
+                    action,
+                    "the run of " + name + " is asked to stop; GET shows its outcome");
+        }
         if (!jobs.isOperable()) {
             // Without a leader, a node that has just started may not have learned the cluster's level yet.
             throw leaderKnown
@@ -41,7 +70,6 @@ final class JobActions {
                             409, "operating jobs requires feature level 2; use the action raise-feature-level first")
                     : new ActionRefusedException(503, "no leader is known; try again later");
         }
-        String name = status.name();
         return switch (action) {
             case "pause-job" -> done(jobs.pause(name), action, name + " is paused; a current run continues");
             case "resume-job" -> done(jobs.resume(name), action, name + " follows its schedule again");
@@ -58,6 +86,21 @@ final class JobActions {
     private static CompletableFuture<ActionDescription> done(
             CompletableFuture<Void> committed, String action, String message) {
         return committed.thenApply(unused -> ActionDescription.done(action, message));
+    }
+
+    /** Only the current record shows whether a rerun or a cancellation is possible, so their refusals arrive with the result. */
+    private static CompletableFuture<Void> explained(CompletableFuture<Void> request) {
+        return request.exceptionally(failure -> {
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            int status = cause instanceof IllegalArgumentException ? 404 : 409;
+            throw new CompletionException(
+                    cause.getClass() == IllegalArgumentException.class
+                                    || cause.getClass() == IllegalStateException.class
+                            ? new ActionRefusedException(
+                                    status, StringUtils.uncapitalize(String.valueOf(cause.getMessage())))
+                            : cause);
+        });
     }
 
     private static ActionRefusedException unknown(ScheduledJobs jobs, String job) {

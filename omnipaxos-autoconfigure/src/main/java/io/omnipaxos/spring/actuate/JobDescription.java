@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.actuate;
 
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import java.time.Duration;
@@ -14,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * A scheduled job as the endpoint shows it; see {@link JobStatus}. Times and durations are in ISO 8601.
  *
  * @param overdue for how long a due run has not started
- * @param history the latest runs, newest first; null in the list of all jobs
+ * @param history the latest runs and the latest failures, newest first; null in the list of all jobs
+ * @param lastFailure the latest run that has failed, timed out, or was cancelled or interrupted
+ * @param passedTimes the latest missed and skipped times, newest first; null in the list of all jobs
+ * @param requestedReruns the scheduled times whose rerun has not started yet; null in the list of all jobs
  */
 @Description
 public record JobDescription(
@@ -30,14 +34,52 @@ public record JobDescription(
         @Nullable String runningSince,
         String overdue,
         TotalsDescription totals,
-        @Nullable List<RunDescription> history) {
+        @Nullable List<RunDescription> history,
+        @Nullable RunDescription lastFailure,
+        @Nullable List<PassedTimesDescription> passedTimes,
+        @Nullable List<String> requestedReruns) {
+
+    /** Takes the components of release 0.3.0. */
+    public JobDescription(
+            String name,
+            @Nullable String leadership,
+            List<String> schedules,
+            boolean declared,
+            boolean recorded,
+            boolean paused,
+            boolean runRequested,
+            @Nullable RunDescription lastRun,
+            @Nullable String nextRun,
+            @Nullable String runningSince,
+            String overdue,
+            TotalsDescription totals,
+            @Nullable List<RunDescription> history) {
+        this(
+                name,
+                leadership,
+                schedules,
+                declared,
+                recorded,
+                paused,
+                runRequested,
+                lastRun,
+                nextRun,
+                runningSince,
+                overdue,
+                totals,
+                history,
+                null,
+                null,
+                null);
+    }
 
     /**
      * One run.
      *
-     * @param trigger SCHEDULE, CATCH_UP, RERUN or MANUAL
-     * @param outcome RUNNING, SUCCEEDED, FAILED or INTERRUPTED
+     * @param trigger a {@link RunRecord.Trigger}
+     * @param outcome a {@link RunRecord.Outcome}
      * @param duration null unless its node has reported the end
+     * @param host null for a run that was recorded below feature level 3
      */
     @Description
     public record RunDescription(
@@ -48,12 +90,27 @@ public record JobDescription(
             String trigger,
             String outcome,
             @Nullable String duration,
-            @Nullable String error) {
+            @Nullable String error,
+            @Nullable String host,
+            boolean cancelRequested) {
+
+        /** Takes the components of release 0.3.0. */
+        public RunDescription(
+                String scheduledTime,
+                String startedAt,
+                long node,
+                long fencingToken,
+                String trigger,
+                String outcome,
+                @Nullable String duration,
+                @Nullable String error) {
+            this(scheduledTime, startedAt, node, fencingToken, trigger, outcome, duration, error, null, false);
+        }
 
         static RunDescription of(RunRecord run) {
             return new RunDescription(
-                    Instant.ofEpochMilli(run.claim().scheduledAt()).toString(),
-                    Instant.ofEpochMilli(run.claim().startedAt()).toString(),
+                    time(run.claim().scheduledAt()),
+                    time(run.claim().startedAt()),
                     run.claim().node(),
                     run.id().token(),
                     run.claim().trigger().name(),
@@ -61,7 +118,41 @@ public record JobDescription(
                     run.durationMillis() < 0
                             ? null
                             : Duration.ofMillis(run.durationMillis()).toString(),
-                    run.error());
+                    run.error(),
+                    run.host(),
+                    run.cancelRequested());
+        }
+    }
+
+    /**
+     * Consecutive times of a schedule for which no run started.
+     *
+     * @param outcome MISSED or SKIPPED
+     * @param reason a {@link PassedTimes.Reason}
+     * @param madeUp those of them for which a run has succeeded since
+     */
+    @Description
+    public record PassedTimesDescription(
+            String schedule,
+            String first,
+            String last,
+            long count,
+            String outcome,
+            String reason,
+            List<String> madeUp) {
+
+        static PassedTimesDescription of(PassedTimes times, JobRecord record) {
+            return new PassedTimesDescription(
+                    times.schedule(),
+                    time(times.first()),
+                    time(times.last()),
+                    times.count(),
+                    times.reason().isMissed() ? "MISSED" : "SKIPPED",
+                    times.reason().name(),
+                    record.madeUpTimes().stream()
+                            .filter(times::spans)
+                            .map(JobDescription::time)
+                            .toList());
         }
     }
 
@@ -71,16 +162,26 @@ public record JobDescription(
 
     /** Describes a job without its history. */
     public static JobDescription of(JobStatus job) {
-        return of(job, null);
+        return of(job, null, null, null);
     }
 
-    static JobDescription withHistory(JobStatus job) {
+    static JobDescription withHistory(JobStatus job, JobRecord record) {
         List<RunDescription> history = new ArrayList<>();
         job.runs().forEach(run -> history.add(0, RunDescription.of(run)));
-        return of(job, history);
+        List<PassedTimesDescription> passed = new ArrayList<>();
+        record.passedTimes().forEach(times -> passed.add(0, PassedTimesDescription.of(times, record)));
+        return of(
+                job,
+                history,
+                passed,
+                record.requestedReruns().stream().map(JobDescription::time).toList());
     }
 
-    private static JobDescription of(JobStatus job, @Nullable List<RunDescription> history) {
+    private static JobDescription of(
+            JobStatus job,
+            @Nullable List<RunDescription> history,
+            @Nullable List<PassedTimesDescription> passedTimes,
+            @Nullable List<String> requestedReruns) {
         RunRecord last = job.lastRun();
         JobRecord.Totals totals = job.totals();
         return new JobDescription(
@@ -96,6 +197,17 @@ public record JobDescription(
                 Objects.toString(job.runningSince(), null),
                 job.overdue().toString(),
                 new TotalsDescription(totals.started(), totals.interrupted(), totals.missed(), totals.skipped()),
-                history);
+                history,
+                job.runs().stream()
+                        .filter(run -> run.outcome().isFailure())
+                        .reduce((earlier, later) -> later)
+                        .map(RunDescription::of)
+                        .orElse(null),
+                passedTimes,
+                requestedReruns);
+    }
+
+    private static String time(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
     }
 }

@@ -68,11 +68,13 @@ final class NodeActions {
     }
 
     WebEndpointResponse<ActionDescription> actOnJob(
-            @Nullable String action, @Nullable String job, @Nullable ScheduledJobs jobs) {
+            @Nullable String action, @Nullable String job, @Nullable String time, @Nullable ScheduledJobs jobs) {
         return perform(
                 action,
                 () -> new Begun(
-                        JobActions.begin(jobs, action, job, leadership.leader().isPresent()), "GET shows the job"));
+                        JobActions.begin(
+                                jobs, action, job, time, leadership.leader().isPresent()),
+                        "GET shows the job"));
     }
 
     /** Resigns or transfers a named leadership. */
@@ -136,7 +138,7 @@ final class NodeActions {
     private static String choice() {
         return "write {\"action\":\"resign\"}, {\"action\":\"transfer\",\"to\":2}, {\"action\":\"raise-feature-level\"},"
                 + " {\"action\":\"reconfigure\",\"nodes\":\"1,2,4\",\"urls\":\"4=http://10.0.0.4:8080\"},"
-                + " {\"action\":\"run-job\",\"job\":\"billing.close\"}, the same with pause-job and resume-job,"
+                + " {\"action\":\"run-job\",\"job\":\"billing.close\"}, the same with pause-job, resume-job and cancel-job, or with rerun-job and a time,"
                 + " {\"action\":\"release-lock\",\"key\":\"order-42\"}, or {\"action\":\"snapshot\"}";
     }
 

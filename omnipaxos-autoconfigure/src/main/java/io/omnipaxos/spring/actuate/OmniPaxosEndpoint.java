@@ -6,6 +6,7 @@ import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.node.PeerUrls;
+import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -106,9 +107,9 @@ public final class OmniPaxosEndpoint {
      */
     @ReadOperation
     public @Nullable JobDescription describeJob(@Selector String section, @Selector String job) {
-        return jobs == null || !section.equals("jobs")
-                ? null
-                : jobs.find(job).map(JobDescription::withHistory).orElse(null);
+        JobStatus found =
+                jobs == null || !section.equals("jobs") ? null : jobs.find(job).orElse(null);
+        return jobs == null || found == null ? null : JobDescription.withHistory(found, jobs.record(job));
     }
 
     /**
@@ -134,18 +135,19 @@ public final class OmniPaxosEndpoint {
     /**
      * Does what is asked for. All parameters are text, so that whatever is wrong with one is answered in words.
      *
-     * @param action resign, transfer, raise-feature-level, reconfigure, snapshot, run-job, pause-job, resume-job or
-     *     release-lock
+     * @param action resign, transfer, raise-feature-level, reconfigure, snapshot, run-job, pause-job, resume-job,
+     *     rerun-job, cancel-job or release-lock
      * @param to the node that is to lead, or the feature level
      * @param nodes the pids of all next members, separated by commas
      * @param urls the base URLs of nodes that are not known yet, as in {@code 4=http://10.0.0.4:8080}
      * @param readQuorumSize of the next configuration, the majority if it is left out
      * @param writeQuorumSize of the next configuration, the majority if it is left out
      * @param configurationId of the configuration that is to be changed; whichever is in force if it is left out
-     * @param job the scheduled job to run, pause or resume
+     * @param job the scheduled job to operate
      * @param name the named leadership to resign or transfer; the cluster's leadership if it is left out
      * @param key the lock to release
      * @param token the token that this lock must have; any if it is left out
+     * @param time the scheduled time to rerun, in ISO 8601 with an offset
      */
     @WriteOperation
     public WebEndpointResponse<ActionDescription> act(
@@ -159,7 +161,11 @@ public final class OmniPaxosEndpoint {
             @Nullable String job,
             @Nullable String name,
             @Nullable String key,
-            @Nullable String token) {
+            @Nullable String token,
+            @Nullable String time) {
+        if (time != null && key == null && token == null) {
+            return actions.actOnJob(action, job, time, jobs);
+        }
         return LockAction.concerns(action, key, token)
                 ? actions.actOnLock(action, key, token, coordinator)
                 : act(action, to, nodes, urls, readQuorumSize, writeQuorumSize, configurationId, job, name);
@@ -177,7 +183,7 @@ public final class OmniPaxosEndpoint {
             @Nullable String job,
             @Nullable String name) {
         if (JobActions.concerns(action, job)) {
-            return actions.actOnJob(action, job, jobs);
+            return actions.actOnJob(action, job, null, jobs);
         }
         ActionParameters parameters =
                 new ActionParameters(to, nodes, urls, readQuorumSize, writeQuorumSize, configurationId);

@@ -92,7 +92,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     public void setApplicationEventPublisher(ApplicationEventPublisher applicationEventPublisher) {
         JobEventPublisher created = new JobEventPublisher(applicationEventPublisher);
         publisher = created;
-        environment.events().sendTo(created::publish);
+        events().sendTo(created::publish);
     }
 
     /** The jobs that this node declares and those that have a record, by name. */
@@ -113,6 +113,11 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
                 ? Optional.empty()
                 : Optional.of(JobStatus.of(
                         name, null, List.of(), false, record, record.runs(), Schedule.NEVER, clock.millis()));
+    }
+
+    /** The replicated record of a job, which also has its missed and skipped times; {@link JobRecord#EMPTY} if it has none. */
+    public JobRecord record(String name) {
+        return environment.records().record(name);
     }
 
     /**
@@ -221,11 +226,15 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         return new Job(options, leaderships.get(options.leadership()), pace, jobClock, environment);
     }
 
+    JobEvents events() {
+        return environment.events();
+    }
+
     void tick() {
         if (environment.hasRecords()) {
             environment.levelSettled().complete(true);
         }
-        environment.events().confirm();
+        events().confirm();
         List<Job> waiting = new ArrayList<>();
         for (Job job : jobs.values()) {
             try {

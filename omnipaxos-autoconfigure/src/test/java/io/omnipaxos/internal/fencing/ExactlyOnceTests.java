@@ -16,6 +16,8 @@ import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import io.omnipaxos.spring.scheduling.ScheduledRun;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -48,6 +50,8 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Fenced jobs and locks on a real node. */
@@ -191,9 +195,42 @@ class ExactlyOnceTests {
 
         assertThat(invoices()).hasSize(14).doesNotHaveDuplicates();
         assertThat(JDBC.queryForList(
-                        "select scheduled_time from omnipaxos_fence where resource_name = 'bill' order by 1",
-                        Long.class))
+                        "select scheduled_time from omnipaxos_fence where resource_name = 'bill' and scheduled_time >= ? order by 1",
+                        Long.class,
+                        invoices().get(0)))
                 .isEqualTo(invoices().subList(3, 14));
+    }
+
+    @Test
+    void operatorsRerunOfAnOldTimeCommitsOnlyIfTheFailedRunHasNot() {
+        ScheduledJobs jobs = context.getBean(ScheduledJobs.class);
+        STEPS.add(() -> {
+            throw new IllegalStateException("rolled back");
+        });
+        STEPS.add(() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                throw new IllegalStateException("committed");
+            }
+        }));
+        List<Long> failed = new ArrayList<>();
+        for (int run = 0; run < 2; run++) {
+            assertThat(run("bill", 1)).containsExactly(Outcome.FAILED);
+            failed.add(jobs.find("bill").orElseThrow().lastRun().claim().scheduledAt());
+        }
+        for (int run = 0; run < 12; run++) {
+            run("bill", 1);
+        }
+
+        for (long time : failed) {
+            jobs.rerun("bill", Instant.ofEpochMilli(time)).join();
+            await().pollInterval(Duration.ofMillis(10))
+                    .until(
+                            () -> jobs.find("bill").orElseThrow().lastRun(),
+                            run -> run.claim().scheduledAt() == time && run.outcome() == Outcome.SUCCEEDED);
+        }
+
+        assertThat(invoices()).hasSize(14).containsOnlyOnceElementsOf(failed);
     }
 
     @Test
