@@ -2,47 +2,39 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
-import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.support.CronExpression;
 
 /**
- * A cron expression. Times that fell into a gap between leaders are each run or missed. Later times follow Spring's rules: those
- * that pass during a run are skipped, and a busy scheduler runs the job once, late. Not thread-safe.
+ * A cron expression. Times that fell into a gap between leaders are each run or missed, in order and one at a time. The times behind
+ * them follow while the job catches up. Other times follow Spring's rules: those that pass during a run are skipped, and a busy
+ * scheduler runs the job once, late. Not thread-safe.
  */
 final class CronSchedule implements Schedule {
 
-    /** Counting stops here, so that a wrong clock cannot keep the leader busy. */
-    private static final int MAX_COUNTED = 10_000;
-
     private static final long MIN_DEFERRAL_MILLIS = 500;
 
-    private final CronExpression expression;
-    private final ZoneId zone;
+    private final CronTimes times;
+    private final PreviousRuns runs;
     private final boolean overlaps;
-    private final String key;
-
-    // Every tick asks for the time after the same cursor.
-    private long lastQuery = LONG_AGO;
-    private long lastResult;
 
     /** @param overlaps whether the scheduler starts every time on a new thread, and so skips none */
     CronSchedule(String expression, ZoneId zone, boolean overlaps) {
-        this.expression = CronExpression.parse(expression);
-        this.zone = zone;
+        this.times = new CronTimes(expression, zone);
+        this.runs = new PreviousRuns(times);
         this.overlaps = overlaps;
-        String zoneName = zone.normalized().getId();
-        this.key = "cron " + expression.strip().replaceAll("\\s+", " ") + " ("
-                + (zoneName.equals("Z") ? "UTC" : zoneName) + ")";
+    }
+
+    CronTimes times() {
+        return times;
     }
 
     @Override
     public String key() {
-        return key;
+        return times.key();
     }
 
     @Override
@@ -61,12 +53,12 @@ final class CronSchedule implements Schedule {
         if (!origin.coldStart() && job.schedules().stream().noneMatch(ScheduleRecord::cron)) {
             cursor = Math.max(cursor, situation.gapEnd());
         }
-        return new Declared(key, true, Math.max(cursor, origin.lastUnrecorded()), false);
+        return new Declared(key(), true, Math.max(cursor, origin.lastUnrecorded()), false);
     }
 
     @Override
     public long nextTime(ScheduleRecord record) {
-        return firstUnstarted(record, record.cursor());
+        return times.firstUnstarted(record, record.cursor());
     }
 
     /** A timer can fire slightly before the wall clock reaches its time. */
@@ -74,45 +66,60 @@ final class CronSchedule implements Schedule {
     public long firedAt(long now) {
         long limit = now + 100;
         for (long reach = 1000; reach < now; reach *= 16) {
-            if (after(limit - reach) <= limit) {
-                return latest(limit - reach, limit);
+            if (times.after(limit - reach) <= limit) {
+                return times.latest(limit - reach, limit);
             }
         }
         return now;
     }
 
     @Override
-    public @Nullable Adjustment adjustment(ScheduleRecord record, Situation situation) {
+    public @Nullable Adjustment adjustment(ScheduleRecord record, Situation situation, Context context) {
         long now = situation.now();
-        if (record.cursor() > now + CLOCK_TOLERANCE && firstUnstarted(record, now) <= record.cursor()) {
+        runs.observe(context.job(), now);
+        if (record.cursor() > now + CLOCK_TOLERANCE && times.firstUnstarted(record, now) <= record.cursor()) {
             return Adjustment.moveTo(now);
         }
         long time = nextTime(record);
         if (time > now) {
             return null;
         }
-        if (situation.paused()) {
-            return skip(record, now);
+        if (context.shared().get().hasStarted(time)) {
+            return new Adjustment(time, record.deferredUntil(), null);
         }
-        if (time <= situation.busyUntil() && situation.skipsWhileBusy()) {
-            return skip(record, situation.busyUntil());
+        if (situation.paused()) {
+            return pass(record, now, Reason.PAUSED, context);
+        }
+        PreviousRuns.Latest previous = runs.latest(context.job(), now);
+        boolean catchesUp = !previous.slow()
+                && now - time <= situation.gracePeriod()
+                && (overlaps || previous.hasDelayed(time, situation.gapEnd()));
+        if (time <= situation.busyUntil() && situation.skipsWhileBusy() && !catchesUp) {
+            return pass(record, situation.busyUntil(), Reason.PREVIOUS_RUN, context);
+        }
+        if (time > situation.gapEnd() && time <= previous.startedAt() && !catchesUp) {
+            return pass(record, previous.startedAt(), Reason.PREVIOUS_RUN, context);
         }
         if (isExpired(time, record, situation)) {
-            long last = latest(record.cursor(), Math.min(situation.gapEnd(), now - situation.gracePeriod() - 1));
+            long last = times.latest(record.cursor(), Math.min(situation.gapEnd(), now - situation.gracePeriod() - 1));
             long until = situation.mayCatchUp() ? last - 1 : last;
             if (time <= until) {
-                return new Adjustment(until, 0, count(record, until), 0);
+                return pass(record, context.sameReasonUntil(time, until), context.missedBecause(time), context);
             }
-        } else if (time > situation.gapEnd() && !overlaps && !situation.draining() && after(time) <= now) {
-            return skip(record, latest(time, now) - 1);
+        } else if (time > situation.gapEnd() && !catchesUp && !situation.draining() && times.after(time) <= now) {
+            long until = times.latest(time, now) - 1;
+            return time <= previous.end()
+                    ? pass(record, Math.min(until, previous.end()), Reason.PREVIOUS_RUN, context)
+                    : pass(record, until, Reason.SCHEDULER_BUSY, context);
         }
-        return deferral(time, record, situation);
+        return deferral(time, record, situation, previous);
     }
 
     @Override
-    public @Nullable Due due(ScheduleRecord record, Situation situation) {
+    public @Nullable Due due(JobRecord job, ScheduleRecord record, Situation situation) {
         long time = nextTime(record);
-        return time > situation.now()
+        long now = situation.now();
+        return time > now || runs.latest(job, now).holdsBack(time, situation.gapEnd())
                 ? null
                 : new Due(time, isExpired(time, record, situation) ? Trigger.CATCH_UP : Trigger.SCHEDULE, time);
     }
@@ -128,56 +135,20 @@ final class CronSchedule implements Schedule {
     }
 
     /** Tells the next leader that a time has waited for a drain or for a scheduler thread, which is no gap. */
-    private static @Nullable Adjustment deferral(long time, ScheduleRecord record, Situation situation) {
+    private static @Nullable Adjustment deferral(
+            long time, ScheduleRecord record, Situation situation, PreviousRuns.Latest previous) {
         long step = Math.max(MIN_DEFERRAL_MILLIS, situation.gracePeriod() / 10);
-        long since =
-                Math.max(waitingSince(time, record, situation), Math.max(situation.busyUntil(), situation.gapEnd()));
+        boolean waitedForRun =
+                !previous.running() || (!situation.draining() && previous.holdsBack(time, situation.gapEnd()));
+        long busyUntil = Math.max(situation.busyUntil(), waitedForRun ? previous.end() : LONG_AGO);
+        long since = Math.max(waitingSince(time, record, situation), Math.max(busyUntil, situation.gapEnd()));
         return situation.running() || situation.now() - since < step
                 ? null
-                : new Adjustment(record.cursor(), situation.now() + step, 0, 0);
+                : new Adjustment(record.cursor(), situation.now() + step, null);
     }
 
-    private Adjustment skip(ScheduleRecord record, long until) {
-        return new Adjustment(until, 0, 0, count(record, until));
-    }
-
-    private long count(ScheduleRecord record, long until) {
-        long count = 0;
-        for (long time = nextTime(record); time <= until && count < MAX_COUNTED; time = firstUnstarted(record, time)) {
-            count++;
-        }
-        return count;
-    }
-
-    private long firstUnstarted(ScheduleRecord record, long from) {
-        long time = after(from);
-        while (record.started().contains(time)) {
-            time = after(record.started().endOfRange(time));
-        }
-        return time;
-    }
-
-    /** The last time in {@code (from, limit]}, which must have one. Found by bisection, because Spring only searches forward. */
-    private long latest(long from, long limit) {
-        long low = from;
-        long high = limit;
-        while (high - low > 1) {
-            long middle = low + (high - low) / 2;
-            if (after(middle) <= limit) {
-                low = middle;
-            } else {
-                high = middle;
-            }
-        }
-        return after(low);
-    }
-
-    private long after(long time) {
-        if (time != lastQuery) {
-            ZonedDateTime next = expression.next(Instant.ofEpochMilli(time).atZone(zone));
-            lastQuery = time;
-            lastResult = next == null ? NEVER : next.toInstant().toEpochMilli();
-        }
-        return lastResult;
+    private Adjustment pass(ScheduleRecord record, long until, Reason reason, Context context) {
+        return new Adjustment(
+                until, 0, times.passed(record, until, reason, context.shared().get()::belongsToOther));
     }
 }

@@ -69,6 +69,10 @@ final class Job implements JobTimer.Owner {
         return timer;
     }
 
+    synchronized void setSwitchedOff(boolean switchedOff) {
+        planner.former().setSwitchedOff(switchedOff);
+    }
+
     /** Returns whether a due run waits for a scheduler thread, see {@link #claimAhead}. */
     synchronized boolean tick() {
         observe();

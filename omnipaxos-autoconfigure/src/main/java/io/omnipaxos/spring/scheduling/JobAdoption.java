@@ -49,14 +49,12 @@ final class JobAdoption {
         long token = tenure.token();
         boolean isCurrent = record.turn().token() == token
                 && !timersChanged
+                && !planner.former().hasSettled(record)
                 && Math.abs(tenure.now() - record.lastSeen()) < CONFIRM_MILLIS;
-        if (isServedElsewhere(record) || isCurrent || timers.isEmpty() || !tenure.isAdmitting()) {
+        if (isServedElsewhere(record) || isCurrent || !planner.hasJob() || !tenure.isAdmitting()) {
             return false;
         }
-        List<Declared> schedules = timers.stream()
-                .filter(planner::isRecorded)
-                .map(timer -> timer.declare(record, planner.situation(timer, record), tenure.isColdStart()))
-                .toList();
+        List<Declared> schedules = planner.declare(record);
         timersChanged = false;
         writer.write(
                 new JobCommand.Adopt(

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
@@ -11,14 +12,20 @@ import io.omnipaxos.spring.binding.PodName;
 import io.omnipaxos.spring.scheduling.JobWriter.Result;
 import io.omnipaxos.spring.scheduling.Schedule.Adjustment;
 import io.omnipaxos.spring.scheduling.Schedule.Due;
+import io.omnipaxos.spring.scheduling.SharedTimes.Other;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which time of a job starts next, and which times are passed over. Guarded by the job. */
 final class JobPlanner {
 
     private static final String HOST = PodName.hostName();
+
+    /** A leader that has the job can fail this long after a time without having claimed or deferred it. */
+    private static final long WITNESS_MARGIN_MILLIS = 10_000;
 
     private final JobOptions options;
     private final JobEnvironment environment;
@@ -27,6 +34,8 @@ final class JobPlanner {
     private final JobJournal journal;
     private final JobRuns runs;
     private final List<JobTimer> timers;
+    private final FormerSchedules former;
+    private long lackedUntil = Schedule.LONG_AGO;
 
     JobPlanner(
             JobOptions options,
@@ -43,47 +52,110 @@ final class JobPlanner {
         this.journal = journal;
         this.runs = runs;
         this.timers = timers;
+        this.former = new FormerSchedules(
+                timers,
+                tenure,
+                environment.gracePeriod().toMillis(),
+                !options.leadership().isEmpty());
+    }
+
+    FormerSchedules former() {
+        return former;
+    }
+
+    /** Whether the job has a timer, or is switched off on purpose. */
+    boolean hasJob() {
+        return !timers.isEmpty() || former.isSwitchedOff();
+    }
+
+    /** The schedules with which this node adopts the job. */
+    List<Declared> declare(JobRecord record) {
+        Stream<Declared> own = timers.stream()
+                .filter(this::isRecorded)
+                .map(timer -> timer.declare(record, situation(timer, record), tenure.isColdStart()));
+        return Stream.concat(own, former.declare(record).stream()).toList();
     }
 
     /** Moves a cursor past times that will not run. Returns whether a command was written. */
     boolean adjust(JobRecord record) {
+        if (!hasJob()) {
+            leaderLacksJob();
+        }
+        if (record.turn().token() != tenure.token()) {
+            return false;
+        }
+        for (Other schedule : former.of(record)) {
+            Adjustment adjustment = former.adjustment(schedule, context(record, schedule.record()));
+            if (adjustment != null) {
+                advance(schedule.record(), FormerSchedules.nextTime(schedule), adjustment);
+                return true;
+            }
+        }
         for (JobTimer timer : timers) {
             ScheduleRecord schedule = record.schedule(timer.schedule().key());
-            if (schedule == null || record.turn().token() != tenure.token() || timer.hasUnstarted()) {
+            if (schedule == null || timer.hasUnstarted()) {
                 continue;
             }
-            Adjustment adjustment = adjustment(timer, record, schedule);
+            Adjustment adjustment =
+                    timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
             if (adjustment != null) {
-                long time = timer.schedule().nextTime(schedule);
-                long now = tenure.now();
-                JobCommand advance = new JobCommand.Advance(
-                        writer.nextTurn(tenure.token()),
-                        schedule.key(),
-                        schedule.cursor(),
-                        adjustment.cursor(),
-                        adjustment.deferredUntil(),
-                        adjustment.missed(),
-                        adjustment.skipped());
-                writer.write(advance, result -> {
-                    if (result == Result.ACCEPTED) {
-                        journal.adjusted(adjustment, time, now, environment.gracePeriod());
-                    }
-                });
+                advance(schedule, timer.schedule().nextTime(schedule), adjustment);
                 return true;
             }
         }
         return false;
     }
 
-    /** A time that two cron schedules of the job share runs once. */
-    private @Nullable Adjustment adjustment(JobTimer timer, JobRecord record, ScheduleRecord schedule) {
-        long time = timer.schedule().nextTime(schedule);
-        boolean hasRun = schedule.cron()
-                && time <= tenure.now()
-                && record.runs().stream()
-                        .anyMatch(
-                                run -> run.claim().isScheduled() && run.claim().scheduledAt() == time);
-        return hasRun ? Adjustment.moveTo(time) : timer.schedule().adjustment(schedule, situation(timer, record));
+    private void advance(ScheduleRecord schedule, long nextTime, Adjustment adjustment) {
+        long now = tenure.now();
+        JobCommand advance = new JobCommand.Advance(
+                writer.nextTurn(tenure.token()),
+                schedule.key(),
+                schedule.cursor(),
+                adjustment.cursor(),
+                adjustment.deferredUntil(),
+                adjustment.passed());
+        writer.write(advance, result -> {
+            if (result == Result.ACCEPTED) {
+                journal.adjusted(adjustment, nextTime, now, environment.gracePeriod());
+            }
+        });
+    }
+
+    private Schedule.Context context(JobRecord record, ScheduleRecord schedule) {
+        return new Schedule.Context(record, () -> sharedTimes(record, schedule.key()), this::undeclaredUntil);
+    }
+
+    private SharedTimes sharedTimes(JobRecord record, String key) {
+        List<Other> others = new ArrayList<>(former.of(record));
+        for (JobTimer timer : timers) {
+            ScheduleRecord schedule = record.schedule(timer.schedule().key());
+            if (schedule != null && timer.schedule() instanceof CronSchedule cron) {
+                others.add(new Other(cron.times(), schedule, Schedule.NEVER));
+            }
+        }
+        others.removeIf(other -> other.record().key().equals(key));
+        return new SharedTimes(record, others);
+    }
+
+    /** Notes that the job has a leader, possibly this node, that lacks it. */
+    void leaderLacksJob() {
+        lackedUntil = tenure.now();
+    }
+
+    /**
+     * For the time before this node started, the runs of other jobs show that the cluster had a leader. They say nothing about the
+     * holder of a name.
+     */
+    private long undeclaredUntil() {
+        long before = tenure.gapEnd() - environment.gracePeriod().toMillis();
+        Stream<JobRecord> witnesses =
+                options.leadership().isEmpty() ? environment.records().records().values().stream() : Stream.empty();
+        return witnesses
+                .flatMap(other -> other.runs().stream())
+                .filter(run -> run.claim().startedAt() < before)
+                .mapToLong(run -> run.claim().startedAt() - WITNESS_MARGIN_MILLIS)
+                .reduce(lackedUntil, Math::max);
     }
 
     /** What this timer could start now, without its turn. Reruns and requested runs wait until the job is idle. */
@@ -108,7 +180,9 @@ final class JobPlanner {
             }
         }
         ScheduleRecord schedule = record.schedule(timer.schedule().key());
-        Due due = schedule == null || record.paused() ? null : timer.schedule().due(schedule, situation(timer, record));
+        Due due = schedule == null || record.paused()
+                ? null
+                : timer.schedule().due(record, schedule, situation(timer, record));
         return schedule == null || due == null
                 ? null
                 : new JobCommand.Start(

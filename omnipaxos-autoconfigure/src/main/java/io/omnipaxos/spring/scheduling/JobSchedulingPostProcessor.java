@@ -6,6 +6,7 @@ import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.LeaderOnlyRules;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.lang.reflect.Method;
+import java.time.Clock;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
@@ -17,10 +18,13 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.core.NamedThreadLocal;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -40,6 +44,9 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
 
     /** The method that each job name stands for. */
     private final Map<String, Owner> owners = new HashMap<>();
+
+    /** Whether each job has an expression that is switched off. Guarded by {@link #owners}. */
+    private final Map<JobOptions, Boolean> unreported = new HashMap<>();
 
     private @Nullable BeanFactory beanFactory;
     private StringValueResolver resolver = value -> value;
@@ -117,6 +124,41 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                 ? null
                 : new JobRegistrar.Declaration(options, method, zone(scheduled), AsyncCalls.follow(method, bean));
         registrar.declare(declaration, () -> super.processScheduled(scheduled, method, bean));
+        if (options != null) {
+            synchronized (owners) {
+                unreported.put(options, isSwitchedOff(method));
+            }
+            reportSwitches();
+        }
+    }
+
+    private boolean isSwitchedOff(Method method) {
+        return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class).stream()
+                .anyMatch(scheduled -> resolve(scheduled.cron()).equals(Scheduled.CRON_DISABLED));
+    }
+
+    /** Spring registers no task for the expression {@code -}, so the jobs learn of it here, once there is a scheduler. */
+    private void reportSwitches() {
+        TaskScheduler scheduler = registrar.getScheduler();
+        Map<JobOptions, Boolean> switches;
+        synchronized (owners) {
+            if (scheduler == null || unreported.isEmpty()) {
+                return;
+            }
+            switches = Map.copyOf(unreported);
+            unreported.clear();
+        }
+        // A mock has no clock.
+        Clock clock = Objects.requireNonNullElseGet(scheduler.getClock(), Clock::systemDefaultZone);
+        Objects.requireNonNull(beanFactory)
+                .getBeanProvider(ScheduledJobs.class)
+                .ifAvailable(jobs -> switches.forEach((options, off) -> jobs.setSwitchedOff(options, off, clock)));
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationContextEvent event) {
+        super.onApplicationEvent(event);
+        reportSwitches();
     }
 
     /** Returns null for a method that is no job: it is not leader-only, or its bean has several instances and so no identity. */

@@ -2,6 +2,8 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
@@ -28,7 +30,7 @@ record PeriodicSchedule(boolean fixedDelay, Duration period, Duration initialDel
         return period.compareTo(MIN_RECORDED) >= 0;
     }
 
-    /** After a cold start the first run is Spring's. A changed period counts from the job's last run. */
+    /** After a cold start the first run is Spring's. A changed period counts from the job's last run. Neither has a missed past. */
     @Override
     public Declared declare(JobRecord job, Origin origin, Situation situation) {
         long lastRun = origin.lastUnrecorded();
@@ -40,7 +42,8 @@ record PeriodicSchedule(boolean fixedDelay, Duration period, Duration initialDel
             }
         }
         long first = lastRun == LONG_AGO ? origin.registeredAt() + millis(initialDelay) : lastRun + millis(period);
-        return new Declared(key(), false, first, origin.coldStart());
+        boolean hasPast = first + millis(period) <= situation.now();
+        return new Declared(key(), false, hasPast ? situation.now() : first, origin.coldStart());
     }
 
     @Override
@@ -54,7 +57,7 @@ record PeriodicSchedule(boolean fixedDelay, Duration period, Duration initialDel
     }
 
     @Override
-    public @Nullable Adjustment adjustment(ScheduleRecord record, Situation situation) {
+    public @Nullable Adjustment adjustment(ScheduleRecord record, Situation situation, Context context) {
         long now = situation.now();
         if (record.cursor() > now + Math.max(millis(period), millis(initialDelay)) + CLOCK_TOLERANCE) {
             return Adjustment.moveTo(now + millis(period));
@@ -62,18 +65,40 @@ record PeriodicSchedule(boolean fixedDelay, Duration period, Duration initialDel
         long afterRun = situation.busyUntil() + millis(period);
         // During a long run the cursor moves once per period, so that a successor does not find the job overdue.
         boolean isEarly = record.cursor() < afterRun && (!situation.running() || record.cursor() <= now);
-        return fixedDelay && isEarly ? Adjustment.moveTo(afterRun) : null;
+        return fixedDelay && isEarly ? Adjustment.moveTo(afterRun) : passOverdue(record.cursor(), situation, context);
+    }
+
+    /** Of several periods that are due, only the latest one runs. */
+    private @Nullable Adjustment passOverdue(long first, Situation situation, Context context) {
+        long until = situation.now() - millis(period);
+        if (first > until) {
+            return null;
+        }
+        Reason reason = Reason.SCHEDULER_BUSY;
+        if (situation.paused()) {
+            reason = Reason.PAUSED;
+        } else if (first <= situation.busyUntil() || situation.draining()) {
+            reason = Reason.PREVIOUS_RUN;
+        } else if (first <= situation.gapEnd()) {
+            reason = context.missedBecause(first);
+            until = context.sameReasonUntil(first, until);
+        }
+        long count = (until - first) / millis(period) + 1;
+        long last = first + (count - 1) * millis(period);
+        return new Adjustment(last + millis(period), situation.now(), new PassedTimes(first, last, count, reason));
     }
 
     /** A fixed rate keeps its phase unless the run is overdue, in which case the runs that it replaces are not made up. */
     @Override
-    public @Nullable Due due(ScheduleRecord record, Situation situation) {
+    public @Nullable Due due(JobRecord job, ScheduleRecord record, Situation situation) {
         long time = record.cursor();
         long now = situation.now();
         if (time > now) {
             return null;
         }
-        boolean keepsPhase = !fixedDelay && time > situation.gapEnd() && now - time < millis(period);
+        boolean keepsPhase = !fixedDelay
+                && time > Math.max(situation.gapEnd(), record.deferredUntil())
+                && now - time < millis(period);
         return new Due(time, Trigger.SCHEDULE, (keepsPhase ? time : now) + millis(period));
     }
 

@@ -2,9 +2,13 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
 import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what one {@code @Scheduled} annotation requires next. Times are milliseconds since the epoch. */
@@ -36,11 +40,11 @@ sealed interface Schedule permits CronSchedule, PeriodicSchedule {
 
     /** What must be written before the next run, or null. */
     @Nullable
-    Adjustment adjustment(ScheduleRecord record, Situation situation);
+    Adjustment adjustment(ScheduleRecord record, Situation situation, Context context);
 
     /** The run that is due, or null. Valid only if there is no {@link #adjustment}. */
     @Nullable
-    Due due(ScheduleRecord record, Situation situation);
+    Due due(JobRecord job, ScheduleRecord record, Situation situation);
 
     /**
      * The schedule's past on this node.
@@ -72,11 +76,43 @@ sealed interface Schedule permits CronSchedule, PeriodicSchedule {
             boolean skipsWhileBusy,
             boolean mayCatchUp) {}
 
-    /** Moves the cursor without a run. */
-    record Adjustment(long cursor, long deferredUntil, long missed, long skipped) {
+    /**
+     * What the leader knows about the job as a whole.
+     *
+     * @param shared the times that this schedule shares with the others; evaluated only if one is due
+     * @param undeclaredUntil until when, as far as this node knows, there was a leader that lacked the job
+     */
+    record Context(JobRecord job, Supplier<SharedTimes> shared, LongSupplier undeclaredUntil) {
+
+        Reason missedBecause(long time) {
+            return time <= undeclaredUntil.getAsLong() ? Reason.NOT_DECLARED : Reason.NO_LEADER;
+        }
+
+        /** Limits missed times to those that have the same reason as the first one. */
+        long sameReasonUntil(long first, long limit) {
+            long end = undeclaredUntil.getAsLong();
+            return first <= end ? Math.min(limit, end) : limit;
+        }
+    }
+
+    /**
+     * Moves the cursor without a run.
+     *
+     * @param passed the times that will not run
+     */
+    record Adjustment(
+            long cursor, long deferredUntil, @Nullable PassedTimes passed) {
 
         static Adjustment moveTo(long cursor) {
-            return new Adjustment(cursor, 0, 0, 0);
+            return new Adjustment(cursor, 0, null);
+        }
+
+        long missed() {
+            return passed != null && passed.reason().isMissed() ? passed.count() : 0;
+        }
+
+        long skipped() {
+            return passed != null && !passed.reason().isMissed() ? passed.count() : 0;
         }
     }
 

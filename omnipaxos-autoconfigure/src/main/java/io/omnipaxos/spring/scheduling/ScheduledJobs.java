@@ -207,19 +207,30 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
 
     /** A job outlives its bean, so that a replacement of the bean cannot overlook an unfinished run. */
     synchronized JobTimer add(JobOptions options, JobTask task) {
+        return declare(options, task.clock()).add(task);
+    }
+
+    /** States whether a job has a cron expression that is {@code -} on this node. */
+    synchronized void setSwitchedOff(JobOptions options, boolean switchedOff, Clock jobClock) {
+        if (switchedOff || jobs.containsKey(options.name())) {
+            declare(options, jobClock).setSwitchedOff(switchedOff);
+        }
+    }
+
+    private Job declare(JobOptions options, Clock jobClock) {
         if (jobs.isEmpty()) {
-            clock = task.clock();
+            clock = jobClock;
             if (ticker != null) {
                 Future<?> unused = ticker.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
             }
         }
         Job job = jobs.get(options.name());
         if (job == null) {
-            job = create(options, task.clock());
+            job = create(options, jobClock);
             jobs.put(options.name(), job);
             listeners.forEach(listener -> listener.accept(options.name()));
         }
-        return job.add(task);
+        return job;
     }
 
     private Job create(JobOptions options, Clock jobClock) {

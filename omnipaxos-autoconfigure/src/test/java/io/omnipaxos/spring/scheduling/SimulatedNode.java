@@ -56,6 +56,7 @@ final class SimulatedNode implements Leadership {
     Consumer<Runnable> wrapper = Runnable::run;
     boolean frozen;
     boolean asynchronous;
+    boolean overlaps;
 
     private final SimulatedCluster cluster;
     private final Admissions admissions;
@@ -133,7 +134,13 @@ final class SimulatedNode implements Leadership {
     SimulatedNode cron(String expression, ZoneId zone) {
         CronTrigger trigger = new CronTrigger(expression, zone);
         UnaryOperator<Instant> next = fired -> trigger.nextExecution(new SimpleTriggerContext(clock));
-        return schedule(new CronSchedule(expression, zone, false), next.apply(null), next);
+        return schedule(new CronSchedule(expression, zone, overlaps), next.apply(null), next);
+    }
+
+    /** Adds a cron expression that is {@code -}. */
+    SimulatedNode switchedOff() {
+        jobs.setSwitchedOff(options, true, clock);
+        return this;
     }
 
     SimulatedNode fixedRate(Duration period, Duration initialDelay) {
@@ -177,7 +184,7 @@ final class SimulatedNode implements Leadership {
                         scheduler,
                         new SchedulerThreads(scheduler),
                         clock,
-                        false,
+                        overlaps,
                         true));
         SpringTimer spring = new SpringTimer(timer.trigger(), first, next);
         timer.scheduledAs(spring.future);

@@ -1,0 +1,124 @@
+package io.omnipaxos.spring.scheduling;
+
+import static io.omnipaxos.spring.scheduling.Schedule.LONG_AGO;
+import static io.omnipaxos.spring.scheduling.Schedule.NEVER;
+
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.PassedTimes.Reason;
+import io.omnipaxos.service.job.ScheduleRecord;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.function.LongPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.support.CronExpression;
+
+/** The times of a cron expression in a zone, in milliseconds since the epoch. Not thread-safe. */
+final class CronTimes {
+
+    /** Further times are estimated, so that a wrong clock cannot keep the leader busy. */
+    private static final int MAX_COUNTED = 10_000;
+
+    private static final Pattern KEY = Pattern.compile("cron (.+) \\((.+)\\)");
+
+    private final CronExpression expression;
+    private final String text;
+    private final ZoneId zone;
+    private final String key;
+
+    // Every tick asks for the time after the same cursor.
+    private long lastQuery = LONG_AGO;
+    private long lastResult;
+
+    CronTimes(String expression, ZoneId zone) {
+        this.expression = CronExpression.parse(expression);
+        this.text = expression.strip().replaceAll("\\s+", " ");
+        this.zone = zone;
+        String zoneName = zone.normalized().getId();
+        this.key = "cron " + text + " (" + (zoneName.equals("Z") ? "UTC" : zoneName) + ")";
+    }
+
+    /** Returns null if the key is not that of a cron schedule, or if this JVM does not know its syntax or its zone. */
+    static @Nullable CronTimes ofKey(String key) {
+        Matcher parts = KEY.matcher(key);
+        try {
+            return parts.matches() ? new CronTimes(parts.group(1), ZoneId.of(parts.group(2))) : null;
+        } catch (IllegalArgumentException | DateTimeException unknown) {
+            return null;
+        }
+    }
+
+    /** Identifies the schedule in a record, and so is part of the stored format. */
+    String key() {
+        return key;
+    }
+
+    boolean differsOnlyInZone(CronTimes other) {
+        return text.equals(other.text) && !key.equals(other.key);
+    }
+
+    boolean includes(long time) {
+        return after(time - 1) == time;
+    }
+
+    long after(long time) {
+        if (time != lastQuery) {
+            ZonedDateTime next = expression.next(Instant.ofEpochMilli(time).atZone(zone));
+            lastQuery = time;
+            lastResult = next == null ? NEVER : next.toInstant().toEpochMilli();
+        }
+        return lastResult;
+    }
+
+    long firstUnstarted(ScheduleRecord record, long from) {
+        long time = after(from);
+        while (record.started().contains(time)) {
+            time = after(record.started().endOfRange(time));
+        }
+        return time;
+    }
+
+    /** The last time in {@code (from, limit]}, which must have one. Found by bisection, because Spring only searches forward. */
+    long latest(long from, long limit) {
+        long low = from;
+        long high = limit;
+        while (high - low > 1) {
+            long middle = low + (high - low) / 2;
+            if (after(middle) <= limit) {
+                low = middle;
+            } else {
+                high = middle;
+            }
+        }
+        return after(low);
+    }
+
+    /**
+     * Describes the unstarted times from the cursor up to a limit.
+     *
+     * @param excluded the times that another schedule accounts for
+     * @return null if there are none
+     */
+    @Nullable
+    PassedTimes passed(ScheduleRecord record, long until, Reason reason, LongPredicate excluded) {
+        long first = NEVER;
+        long last = LONG_AGO;
+        long count = 0;
+        long time = firstUnstarted(record, record.cursor());
+        for (int seen = 0; time <= until && seen < MAX_COUNTED; seen++, time = firstUnstarted(record, time)) {
+            if (!excluded.test(time)) {
+                first = Math.min(first, time);
+                last = time;
+                count++;
+            }
+        }
+        if (count > 0 && time <= until) {
+            last = latest(time - 1, until);
+            count += 1 + Math.round((double) count * (last - time) / (time - first));
+        }
+        return count == 0 ? null : new PassedTimes(first, last, count, reason);
+    }
+}

@@ -1,0 +1,127 @@
+package io.omnipaxos.spring.scheduling;
+
+import io.omnipaxos.service.job.JobCommand.Declared;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes.Reason;
+import io.omnipaxos.service.job.ScheduleRecord;
+import io.omnipaxos.spring.scheduling.Schedule.Adjustment;
+import io.omnipaxos.spring.scheduling.Schedule.Context;
+import io.omnipaxos.spring.scheduling.SharedTimes.Other;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cron schedules in a job's record that this node does not have. The leader keeps them in the record and accounts for their
+ * times: for a replaced expression up to the start of its leadership, and for one that is switched off with {@code -} as they come.
+ * Guarded by the job.
+ */
+final class FormerSchedules {
+
+    private final List<JobTimer> timers;
+    private final JobLeadership tenure;
+    private final long gracePeriod;
+    private final boolean isNamed;
+
+    private final Map<String, Optional<CronTimes>> parsed = new HashMap<>();
+    private final Set<String> replaced = new HashSet<>();
+    private boolean switchedOff;
+
+    FormerSchedules(List<JobTimer> timers, JobLeadership tenure, long gracePeriod, boolean isNamed) {
+        this.timers = timers;
+        this.tenure = tenure;
+        this.gracePeriod = gracePeriod;
+        this.isNamed = isNamed;
+    }
+
+    /** States whether the method has a cron expression that is {@code -} on this node. */
+    void setSwitchedOff(boolean switchedOff) {
+        this.switchedOff = switchedOff;
+    }
+
+    boolean isSwitchedOff() {
+        return switchedOff;
+    }
+
+    /** Returns none if the job's bean is gone, because it may come back unchanged. */
+    List<Other> of(JobRecord job) {
+        List<Other> former = new ArrayList<>();
+        for (ScheduleRecord record : timers.isEmpty() && !switchedOff ? List.<ScheduleRecord>of() : job.schedules()) {
+            String key = record.key();
+            if (record.cron()
+                    && timers.stream().noneMatch(timer -> timer.schedule().key().equals(key))) {
+                long until = switchedOff && !replaced.contains(key) ? Schedule.NEVER : tenure.gapEnd();
+                parsed.computeIfAbsent(key, unparsed -> Optional.ofNullable(CronTimes.ofKey(unparsed)))
+                        .ifPresent(times -> former.add(new Other(times, record, until)));
+            }
+        }
+        return former;
+    }
+
+    /** The schedules that an adoption keeps. If it brings a new expression, the missing ones were replaced and not switched off. */
+    List<Declared> declare(JobRecord job) {
+        List<String> keys =
+                of(job).stream().map(former -> former.record().key()).toList();
+        replaced.retainAll(keys);
+        if (timers.stream()
+                .map(JobTimer::schedule)
+                .anyMatch(own -> own instanceof CronSchedule && job.schedule(own.key()) == null)) {
+            replaced.addAll(keys);
+        }
+        return of(job).stream()
+                .filter(former -> !isSettled(former, job))
+                .map(Other::record)
+                .map(record -> new Declared(record.key(), true, record.cursor(), false))
+                .toList();
+    }
+
+    /** Whether the record has a schedule that the next adoption drops. */
+    boolean hasSettled(JobRecord job) {
+        return of(job).stream().anyMatch(former -> isSettled(former, job));
+    }
+
+    /** A replaced schedule also stays while another one could repeat a time that it has started. */
+    private boolean isSettled(Other former, JobRecord job) {
+        return former.until() < nextTime(former)
+                && timers.stream().map(JobTimer::schedule).noneMatch(own -> {
+                    ScheduleRecord record = own instanceof CronSchedule ? job.schedule(own.key()) : null;
+                    return record != null
+                            && own.nextTime(record) <= Math.min(former.record().cursor(), tenure.now());
+                });
+    }
+
+    /** Returns null if no time of the schedule is due. */
+    @Nullable
+    Adjustment adjustment(Other former, Context context) {
+        long time = nextTime(former);
+        long expired = tenure.now() - gracePeriod - 1;
+        boolean isOff = former.until() == Schedule.NEVER;
+        // A name comes to a node without its jobs also while a node with them restarts, which can then still run the
+        // time.
+        long until = Math.min(former.until(), isOff && isNamed ? expired : tenure.now());
+        if (time > until) {
+            return null;
+        }
+        Reason reason = Reason.DISABLED;
+        if (!isOff && context.job().paused()) {
+            reason = Reason.PAUSED;
+        } else if (!isOff && Math.max(time, former.record().deferredUntil()) <= expired) {
+            reason = context.missedBecause(time);
+            until = context.sameReasonUntil(time, Math.min(until, expired));
+        }
+        return new Adjustment(
+                until,
+                0,
+                former.times()
+                        .passed(former.record(), until, reason, context.shared().get()::belongsToOther));
+    }
+
+    static long nextTime(Other former) {
+        return former.times().firstUnstarted(former.record(), former.record().cursor());
+    }
+}
