@@ -270,7 +270,7 @@ final class Job implements JobTimer.Owner {
         timer.forgiveUntil(Schedule.NEVER);
         JobRecord record = record();
         // A requested run takes the place of this one; it could otherwise wait forever for an idle moment.
-        boolean yields = record.runRequested() && environment.hasRecords();
+        boolean yields = (record.runRequested() || !record.requestedReruns().isEmpty()) && environment.hasRecords();
         Admission admission = record.paused() || yields ? null : tenure.admit();
         if (admission == null) {
             return null;

@@ -23,10 +23,13 @@ final class JobEvents {
 
     private final JobService records;
     private final Map<String, Unconfirmed> unconfirmed = new ConcurrentHashMap<>();
+    private final Map<String, Result> lastResults = new ConcurrentHashMap<>();
     private volatile Consumer<JobEvent> target = event -> {};
 
     /** The events of a command whose outcome is unknown. Unlike the result of a run, it is not written again if it was applied. */
     private record Unconfirmed(Turn turn, List<JobEvent> events) {}
+
+    private record Result(Turn run, long startedAt, Outcome outcome) {}
 
     JobEvents(JobService records) {
         this.records = records;
@@ -39,7 +42,10 @@ final class JobEvents {
 
     /** @param before the record on which the command was based */
     void accepted(String job, JobCommand command, JobRecord before) {
-        eventsOf(job, command, before).forEach(target);
+        if (!(command instanceof JobCommand.Finish finish)
+                || isNews(job, new Result(finish.run(), 0, finish.outcome()))) {
+            eventsOf(job, command, before).forEach(target);
+        }
     }
 
     void outcomeUnknown(String job, JobCommand command, JobRecord before) {
@@ -65,7 +71,14 @@ final class JobEvents {
     }
 
     void unrecordedRunEnded(String job, RunRecord run) {
-        eventsOf(job, run).forEach(target);
+        if (isNews(job, new Result(run.id(), run.claim().startedAt(), run.outcome()))) {
+            eventsOf(job, run).forEach(target);
+        }
+    }
+
+    /** A run reports its result again after each call that a scheduler makes late. */
+    private boolean isNews(String job, Result result) {
+        return !result.equals(lastResults.put(job, result));
     }
 
     private List<JobEvent> eventsOf(String job, JobCommand command, JobRecord before) {

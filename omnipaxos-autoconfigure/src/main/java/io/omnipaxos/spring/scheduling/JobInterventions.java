@@ -7,27 +7,18 @@ import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RerunState;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.Turn;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.support.CronExpression;
 
 /** Requests a rerun or a cancellation, or explains why the record does not allow it. Needs only the record, not the job's code. */
 final class JobInterventions {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
-
-    /** The key of a {@link CronSchedule}, which is part of the stored format. */
-    private static final Pattern CRON_KEY = Pattern.compile("cron (.+) \\((.+)\\)");
 
     private static final int MAX_SUGGESTED = 5;
 
@@ -115,19 +106,12 @@ final class JobInterventions {
         if (isAt(passed.first(), time) || isAt(passed.last(), time)) {
             return true;
         }
-        Matcher key = CRON_KEY.matcher(passed.schedule());
-        if (!key.matches()
-                || time.isBefore(Instant.ofEpochMilli(passed.first()))
-                || time.isAfter(Instant.ofEpochMilli(passed.last()))) {
-            return false;
-        }
-        try {
-            ZonedDateTime next =
-                    CronExpression.parse(key.group(1)).next(time.minusMillis(1).atZone(ZoneId.of(key.group(2))));
-            return next != null && next.toInstant().equals(time);
-        } catch (IllegalArgumentException | DateTimeException unknownHere) {
-            return false;
-        }
+        CronTimes times = CronTimes.ofKey(passed.schedule());
+        return times != null
+                && time.isAfter(Instant.ofEpochMilli(passed.first()))
+                && time.isBefore(Instant.ofEpochMilli(passed.last()))
+                && isAt(time.toEpochMilli(), time)
+                && times.includes(time.toEpochMilli());
     }
 
     private static IllegalArgumentException unknown(String job, JobRecord record, Instant time) {
@@ -142,7 +126,7 @@ final class JobInterventions {
                 .toList();
         return new IllegalArgumentException("The history of the job " + job
                 + " has no run and no missed or skipped time at "
-                + time + ": it is not a past time of the schedule, or it is too old. "
+                + time + ": it is not a past time of the schedule, it is too old, or its run was not recorded. "
                 + (suggested.isEmpty() ? "No time can be rerun" : "Times that can be rerun include " + suggested));
     }
 }

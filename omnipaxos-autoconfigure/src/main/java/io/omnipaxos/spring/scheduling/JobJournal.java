@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
@@ -71,13 +72,18 @@ final class JobJournal {
     void adjusted(Schedule.Adjustment adjustment, long firstTime, long now, Duration gracePeriod) {
         add(Event.MISSED, adjustment.missed());
         add(Event.SKIPPED, adjustment.skipped());
-        if (adjustment.missed() > 0) {
+        PassedTimes passed = adjustment.passed();
+        if (passed != null && passed.reason().isMissed()) {
             LOGGER.warn(
-                    "The job {} missed {} scheduled time(s), starting with {}: no leader could start it within"
-                            + " omnipaxos.scheduling.grace-period ({}). With @LeaderOnly(catchUp = true), the latest one is run",
+                    "The job {} missed {} scheduled time(s), from {} to {}: {} within omnipaxos.scheduling.grace-period ({})."
+                            + " Use the action rerun-job to run one of them. With @LeaderOnly(catchUp = true), the latest one is run",
                     job,
-                    adjustment.missed(),
-                    Instant.ofEpochMilli(firstTime),
+                    passed.count(),
+                    Instant.ofEpochMilli(passed.first()),
+                    Instant.ofEpochMilli(passed.last()),
+                    passed.reason() == PassedTimes.Reason.NOT_DECLARED
+                            ? "the leader did not have this job, and no node that has it led"
+                            : "no leader could start it",
                     gracePeriod);
         } else if (firstTime > now + Schedule.CLOCK_TOLERANCE
                 && adjustment.cursor() < firstTime - Schedule.CLOCK_TOLERANCE) {

@@ -1,0 +1,172 @@
+package io.omnipaxos.spring.scheduling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.actuate.ActionDescription;
+import io.omnipaxos.spring.actuate.JobDescription;
+import io.omnipaxos.spring.actuate.JobDescription.PassedTimesDescription;
+import io.omnipaxos.spring.actuate.OmniPaxosEndpoint;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
+import io.omnipaxos.spring.binding.PodName;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** The history, the actions and the events of jobs on a real node. */
+class JobHistoryEndpointTests {
+
+    private static final String RARELY = "0 0 0 29 2 *";
+
+    private static ConfigurableApplicationContext context;
+    private static OmniPaxosEndpoint endpoint;
+    private static Notifier notifier;
+
+    @BeforeAll
+    static void start() {
+        context = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .run("--spring.main.banner-mode=off", "--omnipaxos.storage.type=memory");
+        await().until(context.getBean(Leadership.class)::isLeader);
+        await().until(context.getBean(ScheduledJobs.class)::isOperable);
+        notifier = context.getBean(Notifier.class);
+        endpoint = new OmniPaxosEndpoint(
+                Optional::empty,
+                null,
+                null,
+                context.getBean(Leadership.class),
+                null,
+                null,
+                context.getBean(ScheduledJobs.class),
+                null);
+    }
+
+    @AfterAll
+    static void stop() {
+        context.close();
+    }
+
+    @Test
+    void aFailureShowsItsRootCauseAndAListenerCannotDelayItsRerun() {
+        assertThat(act("run-job", "export", null).getStatus()).isEqualTo(200);
+        JobDescription.RunDescription failure =
+                awaitJob("export", job -> job.lastRun() != null).lastFailure();
+        await().until(() -> notifier.events.size() == 1);
+
+        String typed = Instant.parse(failure.scheduledTime())
+                .atOffset(ZoneOffset.ofHours(2))
+                .toString();
+        assertThat(act("rerun-job", "export", typed).getStatus()).isEqualTo(200);
+        JobDescription job = awaitJob("export", next -> !next.lastRun().equals(failure));
+
+        assertThat(failure.error()).isEqualTo("java.io.IOException: disk full");
+        assertThat(failure.host()).isEqualTo(PodName.hostName());
+        assertThat(job.lastRun().scheduledTime()).isEqualTo(failure.scheduledTime());
+        assertThat(job.lastRun().trigger()).isEqualTo("MANUAL_RERUN");
+        assertThat(notifier.events).hasSize(1);
+        notifier.release.complete(null);
+        await().until(() -> notifier.events.size() == 2);
+        assertThat(notifier.events)
+                .containsOnly(new JobFailedEvent("export", Instant.parse(failure.scheduledTime()), failure.error()));
+        assertThat(notifier.hadToken).isFalse();
+    }
+
+    @Test
+    void aSkippedTimeIsShownAndCanBeRerunOnce() {
+        act("pause-job", "tick", null);
+        PassedTimesDescription skipped = await().until(
+                        () -> endpoint.describeJob("jobs", "tick").passedTimes().stream()
+                                .filter(times -> times.reason().equals("PAUSED"))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+
+        assertThat(act("rerun-job", "tick", skipped.first()).getStatus()).isEqualTo(200);
+        JobDescription job =
+                awaitJob("tick", next -> !next.passedTimes().get(0).madeUp().isEmpty());
+
+        assertThat(skipped.outcome()).isEqualTo("SKIPPED");
+        assertThat(job.passedTimes().get(0).madeUp()).containsExactly(skipped.first());
+        assertRefused(act("rerun-job", "tick", skipped.first()), 409, "has succeeded");
+    }
+
+    @Test
+    void mistakesAreExplained() {
+        assertRefused(act("rerun-job", "tick", "2001-01-01T00:00:00Z"), 404, "not a past time of the schedule");
+        assertRefused(act("rerun-job", "tick", null), 400, "time is missing");
+        assertRefused(act("run-job", "tick", "2001-01-01T00:00:00Z"), 400, "only to rerun-job");
+        assertRefused(act("cancel-job", "idle", null), 409, "run in progress");
+    }
+
+    private static void assertRefused(WebEndpointResponse<ActionDescription> response, int status, String text) {
+        assertThat(response.getBody().message()).contains(text);
+        assertThat(response.getStatus()).isEqualTo(status);
+    }
+
+    private static WebEndpointResponse<ActionDescription> act(String action, String job, String time) {
+        return endpoint.act(action, null, null, null, null, null, null, job, null, null, null, time);
+    }
+
+    private static JobDescription awaitJob(String name, Predicate<JobDescription> condition) {
+        return await().pollInterval(Duration.ofMillis(10)).until(() -> endpoint.describeJob("jobs", name), condition);
+    }
+
+    static class Jobs {
+
+        @LeaderOnly(job = "export")
+        @Scheduled(cron = RARELY)
+        void export() throws IOException {
+            throw new IOException("disk full");
+        }
+
+        @LeaderOnly(job = "tick")
+        @Scheduled(cron = "* * * * * *")
+        void tick() {}
+
+        @LeaderOnly(job = "idle")
+        @Scheduled(cron = RARELY)
+        void idle() {}
+    }
+
+    /** Blocks, and then throws. */
+    static class Notifier {
+
+        final Queue<JobEvent> events = new ConcurrentLinkedQueue<>();
+        final CompletableFuture<Void> release = new CompletableFuture<>();
+        volatile boolean hadToken;
+
+        @EventListener
+        void failed(JobFailedEvent event) {
+            hadToken |= context.getBean(Leadership.class).findFencingToken().isPresent()
+                    || ScheduledRun.current().isPresent();
+            events.add(event);
+            release.join();
+            throw new IllegalStateException("the mail server is down");
+        }
+    }
+
+    @EnableScheduling
+    @Import({Jobs.class, Notifier.class})
+    @ImportAutoConfiguration(OmniPaxosAutoConfiguration.class)
+    static class Application {}
+}
