@@ -2,6 +2,8 @@ package io.omnipaxos.admission;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -28,6 +30,7 @@ public final class Admissions {
 
     private final LeaseClock clock;
     private final Supplier<NotLeaderException> refusal;
+    private final TokenRenewal renewal;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
     private final WorkContext.Key<Running> bound = new WorkContext.Key<>();
 
@@ -37,6 +40,11 @@ public final class Admissions {
     private final Queue<Drain> drains = new ConcurrentLinkedQueue<>();
 
     public Admissions(LeaseClock clock, Supplier<NotLeaderException> refusal) {
+        this(clock, refusal, TokenRenewal.NONE);
+    }
+
+    public Admissions(LeaseClock clock, Supplier<NotLeaderException> refusal, TokenRenewal renewal) {
+        this.renewal = renewal;
         this.clock = clock;
         this.refusal = refusal;
     }
@@ -89,6 +97,11 @@ public final class Admissions {
         if (isRunningWorkBefore(present)) {
             work.close();
             throw new NotLeaderException("the work belongs to an earlier leadership", null);
+        }
+        Running surrounding = bound.get();
+        if (surrounding != null && surrounding.fencingToken == present.fencingToken()) {
+            Running outermost = surrounding.outermost;
+            work.outermost = outermost == null ? surrounding : outermost;
         }
         work.fencingToken = present.fencingToken();
         work.admittedNanos = clock.nanos();
@@ -223,19 +236,42 @@ public final class Admissions {
 
         boolean waitsFor(Running work) {
             Ballot ballot = work.ballot;
-            return ballot.isNone() || !(ballot.isAbove(last) || first.isAbove(ballot));
+            return !work.isAbandoned() && (ballot.isNone() || !(ballot.isAbove(last) || first.isAbove(ballot)));
         }
     }
 
-    private final class Running implements Admission {
+    private final class Running implements Admission, AdmittedWork {
 
         private final CompletableFuture<@Nullable Void> cancelled = new CompletableFuture<>();
         private volatile boolean over;
         private volatile long fencingToken;
         private volatile Ballot ballot = Ballot.NONE;
         private volatile long admittedNanos;
+        private volatile @Nullable Running outermost;
+        private volatile boolean abandonsNested;
         private @Nullable Thread thread;
         private boolean interrupted;
+
+        boolean isAbandoned() {
+            Running outer = outermost;
+            return outer != null && outer.abandonsNested;
+        }
+
+        @Override
+        public TokenRenewal renewal() {
+            return renewal;
+        }
+
+        @Override
+        public void abandonNestedWork() {
+            abandonsNested = true;
+            completeDrained();
+        }
+
+        @Override
+        public boolean isLeadershipIdle() {
+            return running.stream().allMatch(Running::isAbandoned);
+        }
 
         /** Whether it was let in under this ballot or one before; also if it may yet be refused. */
         boolean isOf(Ballot last) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.apply;
 
+import io.omnipaxos.internal.token.LeaderTokenAware;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.Fingerprint;
 import io.omnipaxos.log.LeadershipEntry;
@@ -123,6 +124,16 @@ public final class AppliedState {
                 case APPLIED -> applyUnlessFenced(index, command, results);
                 case STALE -> results.stale(command, filter.newestToken());
                 case PASSED_OVER -> {}
+            }
+        } else {
+            reportLeaderToken();
+        }
+    }
+
+    private void reportLeaderToken() {
+        for (StateMachine machine : machines.values()) {
+            if (machine instanceof LeaderTokenAware aware) {
+                aware.setLeaderToken(filter.newestToken());
             }
         }
     }
@@ -252,6 +263,7 @@ public final class AppliedState {
         resetAllExcept(Set.of(owner));
         needsSections = owner != services.defaultService();
         setFeatureLevel(Services.FIRST_LEVEL);
+        reportLeaderToken();
     }
 
     private void restoreSections(DataInputStream source) throws IOException {
@@ -265,6 +277,7 @@ public final class AppliedState {
         resetAllExcept(restored);
         needsSections = true;
         setFeatureLevel(level);
+        reportLeaderToken();
     }
 
     /**

@@ -245,6 +245,9 @@ final class NamedLeadership implements Grantor {
         SessionLease session = names.session();
         if (session == null || !local.isLeader()) {
             local.handoverRefused("this node does not hold the name");
+        } else if (successor == pid()) {
+            drain(successor, false, "this node continues with a higher token");
+            local.limitHandover();
         } else if (!evenIfNobodyFollows && !names.hasSuccessor(name, session, successor)) {
             local.handoverRefused(
                     successor == 0 ? "no other node is a candidate" : "node " + successor + " is not a candidate");

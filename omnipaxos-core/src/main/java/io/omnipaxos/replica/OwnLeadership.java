@@ -351,6 +351,8 @@ final class OwnLeadership {
             current.end(0, "leadership is given up although no other node could take over now");
         } else if (successor == 0) {
             refuseToEnd("no other node could take over now");
+        } else if (successor == parts.pid() && isReplaceable()) {
+            current.end(successor, "this node continues with a higher token");
         } else if (!isReachable(current, successor)) {
             refuseToEnd("node " + successor + " is not in sync with this leader now");
         } else if (!standing.contains(successor)) {

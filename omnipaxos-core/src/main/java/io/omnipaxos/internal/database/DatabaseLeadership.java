@@ -153,6 +153,8 @@ final class DatabaseLeadership {
                 successor(wanted).map(other -> other.participant().pid()).orElse(0L);
         if (current == null || leadership.local().isHandingOver()) {
             leadership.local().handoverRefused("this replica does not lead");
+        } else if (wanted == pid) {
+            leadership.beginHandover(current, pid, "this replica continues with a higher token");
         } else if (successor == 0 && !evenIfNobodyFollows) {
             leadership
                     .local()
@@ -170,8 +172,15 @@ final class DatabaseLeadership {
     void release(Ballot ballot, long successor) {
         loop.execute(() -> {
             if (ballot.equals(leading)) {
-                end(ballot, successor(successor).map(ClusterView.Other::session).orElse(0L), "it handed over");
+                end(ballot, sessionOf(successor), "it handed over");
             }
         });
+    }
+
+    private long sessionOf(long successor) {
+        ClusterView.Own own = cluster.own();
+        return successor == pid && own != null
+                ? own.session()
+                : successor(successor).map(ClusterView.Other::session).orElse(0L);
     }
 }

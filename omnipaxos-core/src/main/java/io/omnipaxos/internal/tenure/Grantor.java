@@ -33,7 +33,7 @@ public interface Grantor {
      * Requests a handover. The grantor responds, now or later, with {@link LocalLeadership#beginHandover} or
      * {@link LocalLeadership#handoverRefused}.
      *
-     * @param successor the pid of the next leader, or 0 for any candidate
+     * @param successor the pid of the next leader, or 0 for any candidate. This node's own pid asks for a higher token
      */
     void endLeadership(long successor, boolean evenIfNobodyFollows);
 

@@ -6,6 +6,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
@@ -75,7 +76,7 @@ public final class LocalLeadership implements Leadership {
         this.name = name;
         this.clock = clock;
         this.grantor = grantor;
-        this.admissions = new Admissions(clock, this::refusal);
+        this.admissions = new Admissions(clock, this::refusal, new Renewal());
         this.log = new LeadershipLog(name);
         this.listeners = new Listeners(log);
     }
@@ -342,5 +343,23 @@ public final class LocalLeadership implements Leadership {
     @Override
     public String toString() {
         return name.isEmpty() ? "Leadership of the cluster" : "Leadership '" + name + "'";
+    }
+
+    private final class Renewal implements TokenRenewal {
+
+        @Override
+        public CompletableFuture<Boolean> renew(long token) {
+            return holdsLease(token)
+                    ? request(grantor.pid(), false, true).thenApply(handedOver -> !holdsLease(token))
+                    : CompletableFuture.completedFuture(true);
+        }
+
+        @Override
+        public Duration drainTimeout() {
+            Started current = started;
+            return current == null
+                    ? Duration.ZERO
+                    : current.context().settings().drainTimeout();
+        }
     }
 }

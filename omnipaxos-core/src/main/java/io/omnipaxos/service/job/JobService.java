@@ -3,6 +3,7 @@ package io.omnipaxos.service.job;
 import io.omnipaxos.apply.FeatureLevelAware;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.token.LeaderTokenAware;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.node.ServiceLog;
 import io.omnipaxos.statemachine.StateMachine;
@@ -25,6 +26,7 @@ public final class JobService implements Service {
     public static final int ID = 3;
 
     private volatile SortedMap<String, JobRecord> jobs = new ConcurrentSkipListMap<>();
+    private volatile long leaderToken;
 
     /**
      * Appends a command for a job, without the parts that the log's feature level cannot record. Never raises the level above 2.
@@ -50,6 +52,11 @@ public final class JobService implements Service {
     /** A live view of all records by name. */
     public SortedMap<String, JobRecord> records() {
         return Collections.unmodifiableSortedMap(jobs);
+    }
+
+    /** The newest token of the cluster's leadership. It is never older than a token in a record. */
+    public long leaderToken() {
+        return leaderToken;
     }
 
     @Override
@@ -83,13 +90,18 @@ public final class JobService implements Service {
         return new Machine();
     }
 
-    private final class Machine implements StateMachine, FeatureLevelAware {
+    private final class Machine implements StateMachine, FeatureLevelAware, LeaderTokenAware {
 
         private int level = Services.SERVICES_LEVEL;
 
         @Override
         public void setFeatureLevel(int level) {
             this.level = level;
+        }
+
+        @Override
+        public void setLeaderToken(long token) {
+            leaderToken = token;
         }
 
         @Override

@@ -88,24 +88,23 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
     }
 
     Tenure elect() {
-        return step(() -> {
-            long token = nextToken.getAsLong();
-            Tenure tenure = new Tenure(ballot(token, pid()), token);
-            other = null;
-            held = tenure;
-            // Work that an earlier test has left running must not delay this one.
-            leadership.ignoreWorkBefore(tenure.ballot());
-            leadership
-                    .admissions()
-                    .publish(new Lease(
-                            tenure.ballot(),
-                            token,
-                            NOW,
-                            settings.leaseDuration().toNanos()));
-            leadership.elected(tenure);
-            report(new Leader(pid(), tenure.ballot()), "this node leads with token " + token);
-            return tenure;
-        });
+        return step(this::beginTenure);
+    }
+
+    private Tenure beginTenure() {
+        long token = nextToken.getAsLong();
+        Tenure tenure = new Tenure(ballot(token, pid()), token);
+        other = null;
+        held = tenure;
+        // Work that an earlier test has left running must not delay this one.
+        leadership.ignoreWorkBefore(tenure.ballot());
+        leadership
+                .admissions()
+                .publish(new Lease(
+                        tenure.ballot(), token, NOW, settings.leaseDuration().toNanos()));
+        leadership.elected(tenure);
+        report(new Leader(pid(), tenure.ballot()), "this node leads with token " + token);
+        return tenure;
     }
 
     /** Ends this node's tenure as a lost lease does. Returns whether any leader was known. */
@@ -190,7 +189,11 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
                 () -> {
                     if (held != null && held.ballot().equals(ballot)) {
                         endTenure(handoverReason(successor));
-                        changeLeader(successor, handoverReason(successor));
+                        if (successor == pid()) {
+                            beginTenure();
+                        } else {
+                            changeLeader(successor, handoverReason(successor));
+                        }
                     }
                 },
                 () -> {});

@@ -1,0 +1,33 @@
+package io.omnipaxos.internal.token;
+
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.WorkContext;
+import org.jspecify.annotations.Nullable;
+
+/** An admission as its leadership knows it, without the decorators that the application sees. Thread-safe. */
+public interface AdmittedWork {
+
+    /**
+     * Returns the work behind an admission, or null if it comes from a leadership that the application has implemented itself.
+     *
+     * @param admission must not be bound to any thread
+     */
+    @SuppressWarnings("try")
+    static @Nullable AdmittedWork of(Admission admission) {
+        try (Admission.Scope alone = WorkContext.empty().bind();
+                Admission.Scope bound = admission.bind()) {
+            return WorkContext.current().values(AdmittedWork.class).stream()
+                    .findAny()
+                    .orElse(null);
+        }
+    }
+
+    /** Returns the renewal of this work's leadership. */
+    TokenRenewal renewal();
+
+    /** Keeps all handovers from waiting for the work that this work has admitted in turn. That work keeps its token. */
+    void abandonNestedWork();
+
+    /** Returns whether a handover of this work's leadership would have no work to wait for. */
+    boolean isLeadershipIdle();
+}
