@@ -69,6 +69,7 @@ final class FencedCall {
         FencedCall call = new FencedCall(method, grant);
         // New keys, so that nested calls and merged contexts keep all their grants.
         try (Admission.Scope ofGrant = new WorkContext.Key<Grant>().bind(grant);
+                Admission.Scope ofJob = grant.bindJob();
                 Admission.Scope ofCall = new WorkContext.Key<FencedCall>().bind(call)) {
             return call.run(invocation);
         }

@@ -119,7 +119,8 @@ final class FencedDatabase {
                         INCARNATIONS::nextLong);
             });
         } catch (StaleGrantException stale) {
-            boolean isForeign = stale.newestToken() > grant.token && grant.isHeld();
+            boolean isForeign =
+                    stale.newestToken() > grant.token && grant.isHeld() && grant.resource.kind() != Resource.Kind.JOB;
             throw grant.refuse(isForeign ? stale.withAdvice(foreignTokenAdvice(settings)) : stale);
         } catch (SQLException failure) {
             // A former holder that is paused in its commit blocks the row. That is no failure of the job.

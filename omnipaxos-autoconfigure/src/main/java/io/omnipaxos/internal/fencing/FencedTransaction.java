@@ -136,7 +136,12 @@ final class FencedTransaction {
      */
     private void lookUpTime(Grant grant) {
         JobRun run = grant.run;
-        if (run == null || !run.isRecorded() || grant.isInMethod.get() || execution.isReadOnly() || !verifies(grant)) {
+        if (run == null
+                || grant.resource.kind() == Resource.Kind.JOB
+                || !run.isRecorded()
+                || grant.isInMethod.get()
+                || execution.isReadOnly()
+                || !verifies(grant)) {
             return;
         }
         try {

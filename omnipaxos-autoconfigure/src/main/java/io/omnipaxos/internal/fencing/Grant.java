@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.util.Comparator;
 import java.util.List;
@@ -66,6 +67,16 @@ final class Grant {
     /** Returns the resource under which the times of a job are stored. */
     Resource job(JobRun ofJob) {
         return Resource.of(settings.clusterId(), Resource.Kind.JOB, ofJob.jobName());
+    }
+
+    /**
+     * Adds the job's own row to the calling thread's work, if this grant belongs to a run. Each leadership has its own row, so only
+     * this one fences a run after the job has moved to another leadership.
+     */
+    Admission.Scope bindJob() {
+        return run == null
+                ? () -> {}
+                : new WorkContext.Key<Grant>().bind(new Grant(settings, job(run), token, held, run));
     }
 
     boolean isHeld() {

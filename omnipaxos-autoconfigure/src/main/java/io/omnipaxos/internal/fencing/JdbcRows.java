@@ -108,7 +108,7 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table) impleme
 
     List<TimeRow> times(Resource job) throws SQLException {
         return query(
-                "SELECT scheduled_time, token FROM " + table + " WHERE resource_id = ?",
+                "SELECT scheduled_time, token FROM " + table + " WHERE resource_id = ? AND scheduled_time <> 0",
                 row -> new TimeRow(row.getLong(1), row.getLong(2)),
                 job.id());
     }

@@ -38,7 +38,13 @@ final class Job implements JobTimer.Owner {
     private final List<JobTimer> timers = new ArrayList<>();
     private boolean awaitsFirstLeader = true;
 
-    Job(JobOptions options, Leadership leadership, AppendPace pace, Clock clock, JobEnvironment environment) {
+    Job(
+            JobOptions options,
+            Leadership leadership,
+            LiveTokens liveTokens,
+            AppendPace pace,
+            Clock clock,
+            JobEnvironment environment) {
         this.pace = pace;
         this.options = options;
         this.leadership = leadership;
@@ -49,7 +55,8 @@ final class Job implements JobTimer.Owner {
         this.journal = new JobJournal(options.name(), options.rerunInterrupted(), environment.events());
         this.runs = new JobRuns(writer, journal, options.rerunInterrupted());
         this.planner = new JobPlanner(options, environment, tenure, writer, journal, runs, timers);
-        this.adoption = new JobAdoption(options, tenure, writer, journal, planner, timers);
+        this.adoption =
+                new JobAdoption(options, environment, liveTokens, tenure, writer, journal, runs, planner, timers);
         this.report = new JobReport(options, tenure, runs, planner);
     }
 
@@ -208,17 +215,14 @@ final class Job implements JobTimer.Owner {
             return;
         }
         JobRecord record = record();
-        boolean writes = tenure.token() != 0
-                && environment.hasRecords()
-                && (!record.isEmpty() || timers.stream().anyMatch(planner::isRecorded));
-        if ((writes && (adoption.adopt(record) || planner.adjust(record))) || runs.writeResult()) {
+        boolean writes = tenure.token() != 0 && environment.hasRecords() && adoption.needsRecord(record);
+        if ((writes && (adoption.adopt(record) || (adoption.owns(record) && planner.adjust(record))))
+                || runs.writeResult()) {
             return;
         }
         for (JobTimer timer : timers) {
             JobCommand.Start start =
-                    writes && tenure.isAdmitting() && record.turn().token() == tenure.token()
-                            ? planner.nextStart(timer, record)
-                            : null;
+                    writes && tenure.isAdmitting() && adoption.owns(record) ? planner.nextStart(timer, record) : null;
             if (start == null) {
                 timer.nothingClaimed();
             } else if (!timer.wantsClaim()) {
@@ -258,7 +262,7 @@ final class Job implements JobTimer.Owner {
                 if (run != null) {
                     timer.claimed(run, now);
                 }
-            } else if (record().paused()) {
+            } else if (!allowsUnrecordedRun(record())) {
                 timer.forgiveUntil(Schedule.NEVER);
             } else {
                 timer.wakeUp(now);
@@ -271,13 +275,17 @@ final class Job implements JobTimer.Owner {
         JobRecord record = record();
         // A requested run takes the place of this one; it could otherwise wait forever for an idle moment.
         boolean yields = (record.runRequested() || !record.requestedReruns().isEmpty()) && environment.hasRecords();
-        Admission admission = record.paused() || yields ? null : tenure.admit();
+        Admission admission = !allowsUnrecordedRun(record) || yields ? null : tenure.admit();
         if (admission == null) {
             return null;
         }
         Claim claim = planner.claim(timer, Trigger.SCHEDULE, timer.schedule().firedAt(tenure.now()), 1);
         timer.ranUnrecorded(claim);
         return newRun(timer, new Turn(tenure.token(), 0), claim, 0, admission);
+    }
+
+    private boolean allowsUnrecordedRun(JobRecord record) {
+        return !record.paused() && adoption.allowsUnrecordedRun(record);
     }
 
     private boolean claim(JobTimer timer, JobCommand.Start start) {

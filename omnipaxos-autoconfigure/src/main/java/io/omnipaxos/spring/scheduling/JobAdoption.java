@@ -3,39 +3,87 @@ package io.omnipaxos.spring.scheduling;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.ScheduleRecord;
 import io.omnipaxos.spring.scheduling.JobWriter.Result;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Decides when this node's leadership takes over the record of a job, and declares its schedules. Guarded by the job. */
+/**
+ * Decides when this node's leadership takes over the record of a job, and declares its schedules. While a deployment changes the
+ * job's {@code name}, two leaderships want it. Guarded by the job.
+ *
+ * <ul>
+ *   <li>Only a token above all tokens in the record adopts the job.
+ *   <li>Nothing is adopted or started while a run of another live token has not reported its result.
+ *   <li>A leadership with a lower token gets a higher one when the job's token has ended. From a live token it takes only a job
+ *       that is late, and only once, so the two cannot keep taking it from each other.
+ * </ul>
+ */
 final class JobAdoption {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     /** How often a leader confirms that the job still exists. */
     private static final long CONFIRM_MILLIS = Duration.ofDays(1).toMillis();
 
-    /** For how long a job that another leadership has adopted must be neglected before this one takes it. */
-    private static final long TAKEOVER_MILLIS = 5000;
+    /** For how long the job is left to the next holder of the leadership whose token has ended. */
+    private static final long ORPHANED_MILLIS = 1000;
+
+    /** For how long a live token must leave a due run unstarted before this leadership takes the job. */
+    private static final long NEGLECTED_MILLIS = 5000;
+
+    private static final int MAX_PADDING = 1000;
 
     private final JobOptions options;
+    private final JobEnvironment environment;
+    private final LiveTokens liveTokens;
     private final JobLeadership tenure;
     private final JobWriter writer;
     private final JobJournal journal;
+    private final JobRuns runs;
     private final JobPlanner planner;
     private final List<JobTimer> timers;
     private boolean timersChanged;
-    private long neglectedSince = Schedule.NEVER;
+
+    /** The token of the last adoption that was written, whatever became of it. */
+    private long ownToken;
+
+    /** Whether all runs of other tokens were seen to be over since that adoption. */
+    private boolean exclusive;
+
+    private long unservedSince = Schedule.NEVER;
+    private long unservedToken;
+    private boolean tookFromLiveToken;
+
+    /** The token that the last renewal had to exceed. */
+    private long renewedFor;
+
+    private CompletableFuture<?> padding = CompletableFuture.completedFuture(null);
+    private long paddedToken;
 
     JobAdoption(
             JobOptions options,
+            JobEnvironment environment,
+            LiveTokens liveTokens,
             JobLeadership tenure,
             JobWriter writer,
             JobJournal journal,
+            JobRuns runs,
             JobPlanner planner,
             List<JobTimer> timers) {
         this.options = options;
+        this.environment = environment;
+        this.liveTokens = liveTokens;
         this.tenure = tenure;
         this.writer = writer;
         this.journal = journal;
+        this.runs = runs;
         this.planner = planner;
         this.timers = timers;
     }
@@ -44,18 +92,52 @@ final class JobAdoption {
         timersChanged = true;
     }
 
+    /** A job with a name has a record even without recorded runs, so that the cluster's leader learns the name's token. */
+    boolean needsRecord(JobRecord record) {
+        return !record.isEmpty()
+                || !options.leadership().isEmpty()
+                || timers.stream().anyMatch(planner::isRecorded);
+    }
+
+    /** Whether this leadership has adopted the job, and may start runs and move cursors. */
+    boolean owns(JobRecord record) {
+        if (!isAdopted(record)) {
+            return false;
+        }
+        // The former leadership may have claimed a run just before the adoption.
+        exclusive = exclusive || !isRunningElsewhere(record);
+        if (!exclusive) {
+            tenure.beginGap();
+        }
+        return exclusive;
+    }
+
+    /** Such a run need not wait for the adoption to be committed. */
+    boolean allowsUnrecordedRun(JobRecord record) {
+        return isAdopted(record) ? owns(record) : !needsHigherToken(record) && !isRunningElsewhere(record);
+    }
+
     /** Returns whether a command was written. */
     boolean adopt(JobRecord record) {
-        long token = tenure.token();
-        boolean isCurrent = record.turn().token() == token
+        boolean isCurrent = isAdopted(record)
                 && !timersChanged
                 && !planner.former().hasSettled(record)
                 && Math.abs(tenure.now() - record.lastSeen()) < CONFIRM_MILLIS;
-        if (isServedElsewhere(record) || isCurrent || !planner.hasJob() || !tenure.isAdmitting()) {
+        if (isCurrent || !planner.hasJob() || !tenure.isAdmitting()) {
             return false;
         }
+        if (!isAdopted(record) && (needsHigherToken(record) || isRunningElsewhere(record))) {
+            tenure.beginGap();
+            if (needsHigherToken(record) && isUnserved(record)) {
+                renew(highestToken(record));
+            }
+            return false;
+        }
+        long token = tenure.token();
         List<Declared> schedules = planner.declare(record);
         timersChanged = false;
+        exclusive = false;
+        ownToken = token;
         writer.write(
                 new JobCommand.Adopt(
                         writer.nextTurn(token), record.turn(), tenure.now(), options.rerunInterrupted(), schedules),
@@ -70,15 +152,87 @@ final class JobAdoption {
         return true;
     }
 
-    /** While a deployment changes the job's name attribute, two leaderships declare it. The higher token serves it while it can. */
-    private boolean isServedElsewhere(JobRecord record) {
-        boolean isForeign = record.turn().token() > tenure.token();
-        boolean isNeglected = isForeign
-                && timers.stream()
-                        .anyMatch(timer -> planner.nextStart(timer, record) != null
-                                || (planner.isRecorded(timer)
-                                        && record.schedule(timer.schedule().key()) == null));
-        neglectedSince = isNeglected ? Math.min(neglectedSince, tenure.now()) : Schedule.NEVER;
-        return isForeign && tenure.now() - neglectedSince < TAKEOVER_MILLIS;
+    private boolean isAdopted(JobRecord record) {
+        return ownToken == tenure.token() && record.turn().token() == ownToken;
+    }
+
+    /** A name and the cluster's leader can have the same number. */
+    private boolean needsHigherToken(JobRecord record) {
+        long highest = highestToken(record);
+        return highest > tenure.token() || (highest == tenure.token() && highest != ownToken);
+    }
+
+    /** Release 0.3.0 also adopts with a lower token. */
+    private static long highestToken(JobRecord record) {
+        return record.runs().stream()
+                .mapToLong(run -> run.id().token())
+                .reduce(record.turn().token(), Math::max);
+    }
+
+    /** An adoption records all unfinished runs as interrupted, without a duration. */
+    private boolean isRunningElsewhere(JobRecord record) {
+        return record.runs().stream()
+                .filter(run -> run.id().token() != tenure.token())
+                .filter(run -> run.isRunning() || (run.outcome() == Outcome.INTERRUPTED && run.durationMillis() < 0))
+                .anyMatch(run -> liveTokens.isLive(
+                        run.id().token(), holder -> holder == run.claim().node(), tenure.now()));
+    }
+
+    /** Whether to take the job from a higher token now. Unless a run is due, that waits until it disturbs no other work. */
+    private boolean isUnserved(JobRecord record) {
+        long token = record.turn().token();
+        boolean isLive = token != tenure.token() && liveTokens.isLive(token, holder -> true, tenure.now());
+        boolean isWaiting =
+                !isLive || (!tookFromLiveToken && isDue(record) && runs.isIdle() && !isRunningElsewhere(record));
+        unservedSince = isWaiting && token == unservedToken ? Math.min(unservedSince, tenure.now()) : Schedule.NEVER;
+        unservedToken = token;
+        if (tenure.now() - unservedSince < (isLive ? NEGLECTED_MILLIS : ORPHANED_MILLIS)) {
+            return false;
+        }
+        tookFromLiveToken |= isLive;
+        return isDue(record) || tenure.isIdle() || timers.stream().anyMatch(timer -> scheduleOf(timer, record) == null);
+    }
+
+    private boolean isDue(JobRecord record) {
+        boolean requested = record.runRequested() || !record.requestedReruns().isEmpty();
+        if (requested || record.paused()) {
+            return requested;
+        }
+        return record.pendingRerun() != null
+                || timers.stream().anyMatch(timer -> {
+                    ScheduleRecord schedule = scheduleOf(timer, record);
+                    return schedule != null && timer.schedule().nextTime(schedule) <= tenure.now();
+                });
+    }
+
+    private static @Nullable ScheduleRecord scheduleOf(JobTimer timer, JobRecord record) {
+        return record.schedule(timer.schedule().key());
+    }
+
+    private void renew(long above) {
+        if (renewedFor == above && paddedToken != tenure.token()) {
+            paddedToken = tenure.token();
+            padding = pad(above - tenure.token());
+        }
+        if (padding.isDone()) {
+            LOGGER.info(
+                    "The job {} has run with token {} of another leadership. Its present leadership ends token {} and continues with a"
+                            + " higher one",
+                    options.name(),
+                    above,
+                    tenure.token());
+            renewedFor = above;
+            tenure.retire(tenure.token());
+        }
+    }
+
+    /**
+     * The cluster's token is an index of the log. If one entry assigns many names, their tokens run ahead of the log, and each renewal
+     * would gain only one. Refused commands fill that distance.
+     */
+    private CompletableFuture<?> pad(long entries) {
+        return CompletableFuture.allOf(LongStream.range(0, Math.min(entries, MAX_PADDING))
+                .mapToObj(entry -> environment.append(options.name(), new JobCommand.Remove(-1)))
+                .toArray(CompletableFuture<?>[]::new));
     }
 }

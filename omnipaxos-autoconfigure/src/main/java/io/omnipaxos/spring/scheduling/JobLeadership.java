@@ -1,10 +1,12 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A job's view of its leadership and the clock, as of the last {@link #observe}. Guarded by the job. */
@@ -12,6 +14,8 @@ final class JobLeadership {
 
     /** A process that has not looked at the clock for this many ticks was paused, or its clock has jumped. */
     private static final int GAP_TICKS = 10;
+
+    private static final long RETRY_MILLIS = 1000;
 
     private final Leadership leadership;
     private final long gapMillis;
@@ -24,6 +28,10 @@ final class JobLeadership {
     private boolean gapBegun;
     private boolean sawLeader;
     private boolean coldStart;
+    private @Nullable AdmittedWork tenure;
+    private long retiredToken;
+    private CompletableFuture<?> renewal = CompletableFuture.completedFuture(null);
+    private long renewalAskedAt = Schedule.LONG_AGO;
 
     JobLeadership(Leadership leadership, JobEnvironment environment) {
         this.leadership = leadership;
@@ -39,6 +47,10 @@ final class JobLeadership {
             watched = false;
         }
         admitting = leadership.isLeader() && (token != 0 || beginTenure());
+        if (admitting && token == retiredToken) {
+            admitting = false;
+            askForRenewal();
+        }
         if (admitting && !watched) {
             gapEnd = time;
         }
@@ -60,6 +72,7 @@ final class JobLeadership {
                 return false;
             }
             token = admission.fencingToken();
+            tenure = AdmittedWork.of(admission);
             pid = self.get().pid();
             coldStart |= !sawLeader;
             sawLeader = true;
@@ -67,6 +80,28 @@ final class JobLeadership {
         } catch (NotLeaderException lost) {
             return false;
         }
+    }
+
+    /** Starts nothing more under a token, and asks the leadership for a higher one until the token has ended. */
+    void retire(long ending) {
+        if (ending == token && ending != retiredToken) {
+            retiredToken = ending;
+            renewalAskedAt = Schedule.LONG_AGO;
+            admitting = false;
+            askForRenewal();
+        }
+    }
+
+    private void askForRenewal() {
+        if (renewal.isDone() && Math.abs(now - renewalAskedAt) >= RETRY_MILLIS) {
+            renewalAskedAt = now;
+            renewal = tenure == null ? leadership.resign() : tenure.renewal().renew(token);
+        }
+    }
+
+    /** Whether ending the token now would disturb no running work. */
+    boolean isIdle() {
+        return tenure == null || tenure.isLeadershipIdle();
     }
 
     /** Returns null unless this node still leads with the observed token. */

@@ -152,6 +152,11 @@ final class JobRuns {
                     if (result != Result.UNKNOWN) {
                         unstarted.remove().closeAdmission();
                     }
+                    if (result == Result.REFUSED) {
+                        // Another leadership has adopted the job, and waits for a result.
+                        finished.add(new Finished(
+                                run, new JobCommand.Finish(run.id(), Outcome.INTERRUPTED, 0, null, rerunInterrupted)));
+                    }
                 });
         return true;
     }

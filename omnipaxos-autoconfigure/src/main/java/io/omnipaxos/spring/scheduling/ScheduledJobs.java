@@ -234,7 +234,13 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     }
 
     private Job create(JobOptions options, Clock jobClock) {
-        return new Job(options, leaderships.get(options.leadership()), pace, jobClock, environment);
+        return new Job(
+                options,
+                leaderships.get(options.leadership()),
+                new LiveTokens(leaderships, environment.records()),
+                pace,
+                jobClock,
+                environment);
     }
 
     JobEvents events() {

@@ -138,6 +138,17 @@ class ExactlyOnceTests {
         assertThat(invoices()).hasSize(1);
     }
 
+    /** The holder of another leadership does not touch the row of this one. */
+    @Test
+    void runIsFencedByALaterRunOfItsJobUnderAnotherLeadership() {
+        STEPS.add(() -> new JdbcTemplate(new DriverManagerDataSource(DATABASE.getUrl()))
+                .update("update omnipaxos_fence set incarnation = incarnation / 2"
+                        + " where resource_kind = 'job' and scheduled_time = 0"));
+
+        assertThat(run("bill", 2)).containsExactly(Outcome.INTERRUPTED, Outcome.SUCCEEDED);
+        assertThat(invoices()).hasSize(1);
+    }
+
     @Test
     void failureOfTheMethodIsNotRerun() {
         STEPS.add(() -> {

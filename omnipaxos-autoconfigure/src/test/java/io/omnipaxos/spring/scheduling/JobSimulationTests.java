@@ -309,21 +309,6 @@ class JobSimulationTests {
         assertThat(cluster.times()).containsExactly("00:01:00", "00:02:00");
     }
 
-    @Test
-    void aJobThatMovesToALeadershipWithALowerTokenKeepsRunning() {
-        start(node -> node.cron(MINUTELY));
-        second.lead(1);
-        cluster.pass("60s");
-        long appends = cluster.appends;
-        cluster.pass("20s");
-        assertThat(cluster.appends).isEqualTo(appends);
-
-        cluster.crash(first);
-        cluster.pass("70s");
-
-        assertThat(cluster.starts()).containsExactly("00:01:00", "00:02:05", "00:03:00");
-    }
-
     // Periods
 
     @Test

@@ -1,7 +1,9 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.apply.FeatureLevelAware;
+import io.omnipaxos.internal.token.LeaderTokenAware;
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
@@ -26,10 +28,16 @@ final class SimulatedCluster {
     Instant now;
     long appends;
     SimulatedNode leader;
+    SimulatedNode holder;
+    int renewals;
+
+    /** By how much the next token of the name is above the log's index, as when one entry assigns many names. */
+    int nameTokenLead;
 
     private final StateMachine machine = records.start();
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private long index;
+    private long nameToken;
 
     /** A call of the job's method, at the true time. */
     record Started(long node, Instant scheduled, Instant at) {}
@@ -50,6 +58,35 @@ final class SimulatedCluster {
         loseLeader();
         leader = node;
         node.lead(++index);
+        ((LeaderTokenAware) machine).setLeaderToken(index);
+    }
+
+    /** Moves the name to a node whose job has it, or to none. The former holder loses its lease without a drain. */
+    void assignName(SimulatedNode node) {
+        if (holder != null) {
+            holder.loseLease();
+        }
+        holder = node;
+        if (node != null) {
+            nameToken = Math.max(++index + nameTokenLead, nameToken + 1);
+            node.lead(nameToken);
+        }
+    }
+
+    List<NameStatus> names() {
+        return holder == null
+                ? List.of()
+                : List.of(new NameStatus("name", holder.pid, nameToken, List.of(), true, false, List.of()));
+    }
+
+    /** Gives a node that has drained its work a higher token. */
+    void renew(SimulatedNode node) {
+        renewals++;
+        if (node == leader) {
+            elect(node);
+        } else if (node == holder) {
+            assignName(node);
+        }
     }
 
     void loseLeader() {
@@ -62,6 +99,9 @@ final class SimulatedCluster {
     void crash(SimulatedNode node) {
         if (leader == node) {
             loseLeader();
+        }
+        if (holder == node) {
+            assignName(null);
         }
         node.disconnect();
         nodes.remove(node);

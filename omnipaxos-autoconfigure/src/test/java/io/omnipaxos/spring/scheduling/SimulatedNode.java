@@ -4,14 +4,15 @@ import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.ServiceLog;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
-import io.omnipaxos.spring.node.NoCoordination;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Duration;
@@ -86,7 +87,7 @@ final class SimulatedNode implements Leadership {
     SimulatedNode(SimulatedCluster cluster, long pid) {
         this.cluster = cluster;
         this.pid = pid;
-        this.admissions = new Admissions(() -> NOW, () -> Admissions.refusal(pid, null));
+        this.admissions = new Admissions(() -> NOW, () -> Admissions.refusal(pid, null), new Renewal());
         ServiceLog log = stub(ServiceLog.class, (method, arguments) -> switch (method) {
             case "append" -> append((byte[]) arguments[1]);
             case "readBarrier" -> CompletableFuture.completedFuture(0L);
@@ -102,7 +103,19 @@ final class SimulatedNode implements Leadership {
                         cluster.tick,
                         cluster.gracePeriod),
                 this,
-                new NoCoordination("simulated"));
+                stub(Leaderships.class, (method, arguments) -> method.equals("get") ? name() : cluster.names()));
+    }
+
+    /** A node has one lease: that of the name if its job has one, and otherwise the cluster's. */
+    private Leadership name() {
+        return stub(Leadership.class, (method, arguments) -> switch (method) {
+            case "leader" -> Optional.ofNullable(cluster.holder).map(node -> new Leader(node.pid, node.ballot));
+            case "isLeader" -> isLeader();
+            case "holdsLease" -> holdsLease((long) arguments[0]);
+            case "admit" -> admit();
+            case "leaseRemaining" -> leaseRemaining();
+            default -> throw new UnsupportedOperationException(method);
+        });
     }
 
     private interface Calls {
@@ -124,6 +137,11 @@ final class SimulatedNode implements Leadership {
 
     SimulatedNode options(String name, boolean catchUp, boolean rerun) {
         options = new JobOptions(name, "", catchUp, rerun);
+        return this;
+    }
+
+    SimulatedNode named() {
+        options = new JobOptions(options.name(), "name", options.catchUp(), options.rerunInterrupted());
         return this;
     }
 
@@ -292,6 +310,24 @@ final class SimulatedNode implements Leadership {
     @Override
     public CompletableFuture<Boolean> transferTo(long successor) {
         throw new UnsupportedOperationException();
+    }
+
+    private final class Renewal implements TokenRenewal {
+
+        @Override
+        public CompletableFuture<Boolean> renew(long token) {
+            return drain().thenApply(drained -> {
+                if (holdsLease(token)) {
+                    cluster.renew(SimulatedNode.this);
+                }
+                return true;
+            });
+        }
+
+        @Override
+        public Duration drainTimeout() {
+            return Duration.ofSeconds(10);
+        }
     }
 
     /** Like Spring's, it computes its next time when the task has returned. */
