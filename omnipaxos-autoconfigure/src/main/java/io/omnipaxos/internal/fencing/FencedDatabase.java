@@ -102,6 +102,7 @@ final class FencedDatabase {
     /** @param busy the connection of a transaction that the calling thread has open */
     Mark raise(Grant grant, @Nullable Connection busy) throws SQLException {
         FencingSettings settings = grant.settings;
+        grant.requireNotStopped();
         if (!grant.isHeld()) {
             throw grant.refuse(StaleGrantException.ended(grant.resource, grant.token));
         }

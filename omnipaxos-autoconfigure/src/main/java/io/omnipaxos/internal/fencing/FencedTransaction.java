@@ -184,6 +184,7 @@ final class FencedTransaction {
             }
             fences.sort(Comparator.comparing(Fence::grant, Grant.ORDER));
             fences.forEach(this::verify);
+            fences.forEach(fence -> fence.grant().requireNotStopped());
         } finally {
             isEnding = true;
         }

@@ -100,6 +100,13 @@ final class Grant {
         return hasTransactions;
     }
 
+    /** @throws StaleGrantException if the grant belongs to a run that was stopped */
+    void requireNotStopped() {
+        if (run != null && run.isStopped()) {
+            throw StaleGrantException.stopped(job(run), token);
+        }
+    }
+
     /** Tells the job's run that a transaction was refused, and returns the exception to throw. */
     StaleGrantException refuse(StaleGrantException stale) {
         if (run != null) {

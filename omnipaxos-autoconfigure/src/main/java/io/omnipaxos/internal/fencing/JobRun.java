@@ -14,6 +14,11 @@ public interface JobRun {
     /** Whether the job's record still mentions a time, which may therefore be repeated. */
     boolean isOnRecord(long time);
 
+    /** Whether the run has timed out or was cancelled. Its transactions then neither begin nor commit. */
+    default boolean isStopped() {
+        return false;
+    }
+
     /** Fencing has refused a transaction of the run, or the outcome of its commit is unknown. A failure is then an interruption. */
     void cutShort();
 }

@@ -22,6 +22,10 @@ final class StaleGrantException extends StaleTokenException {
         return refused(resource, token, token, "its leadership or lock has ended");
     }
 
+    static StaleGrantException stopped(Resource job, long token) {
+        return refused(job, token, token, "its run has timed out or was cancelled");
+    }
+
     private static StaleGrantException refused(Resource resource, long token, long newestToken, String reason) {
         return new StaleGrantException(
                 resource.toString(),

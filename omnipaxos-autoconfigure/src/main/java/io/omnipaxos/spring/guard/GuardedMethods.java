@@ -214,6 +214,10 @@ final class GuardedMethods {
         return exclusive.isEmpty() ? null : exclusive.get(AopUtils.getMostSpecificMethod(method, type));
     }
 
+    Collection<Method> leaderOnly() {
+        return methods.keySet();
+    }
+
     Collection<CandidateMethod> exclusive() {
         return exclusive.values();
     }

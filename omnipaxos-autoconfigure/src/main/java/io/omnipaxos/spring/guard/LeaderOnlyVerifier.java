@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.fencing.Fencing;
+import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.names.LeadershipNames;
@@ -74,6 +75,8 @@ public final class LeaderOnlyVerifier implements SmartInitializingSingleton {
         faults.addAll(guarded.declare(new LeadershipNames(beanFactory)));
         faults.addAll(new ExclusiveMethods(rules, new LeadershipNames(beanFactory)::resolve).faults(type));
         faults.addAll(guarded.check(Fencing.of(beanFactory)));
+        faults.addAll(
+                new DeclaredTimeouts(beanFactory).check(type, guarded.leaderOnly(), beanFactory.isPrototype(beanName)));
         guarded.warnings().forEach(LOGGER::warn);
         String routed = guarded.routed();
         if (routed != null && guarded.faults().isEmpty()) {

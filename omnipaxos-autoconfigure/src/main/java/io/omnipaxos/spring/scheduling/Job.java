@@ -33,6 +33,7 @@ final class Job implements JobTimer.Owner {
     private final JobRuns runs;
     private final JobPlanner planner;
     private final JobAdoption adoption;
+    private final JobTimeouts timeouts;
     private final JobReport report;
 
     private final List<JobTimer> timers = new ArrayList<>();
@@ -57,6 +58,7 @@ final class Job implements JobTimer.Owner {
         this.planner = new JobPlanner(options, environment, tenure, writer, journal, runs, timers);
         this.adoption =
                 new JobAdoption(options, environment, liveTokens, tenure, writer, journal, runs, planner, timers);
+        this.timeouts = new JobTimeouts(options, environment, tenure, runs);
         this.report = new JobReport(options, tenure, runs, planner);
     }
 
@@ -221,8 +223,9 @@ final class Job implements JobTimer.Owner {
             return;
         }
         for (JobTimer timer : timers) {
-            JobCommand.Start start =
-                    writes && tenure.isAdmitting() && adoption.owns(record) ? planner.nextStart(timer, record) : null;
+            JobCommand.Start start = writes && tenure.isAdmitting() && adoption.owns(record) && timeouts.allowsRun()
+                    ? planner.nextStart(timer, record)
+                    : null;
             if (start == null) {
                 timer.nothingClaimed();
             } else if (!timer.wantsClaim()) {
@@ -234,6 +237,7 @@ final class Job implements JobTimer.Owner {
     }
 
     private void followRuns() {
+        timeouts.check(record());
         for (JobTimer timer : List.copyOf(timers)) {
             timer.follow(tenure, run -> begin(timer, run));
         }
@@ -285,7 +289,7 @@ final class Job implements JobTimer.Owner {
     }
 
     private boolean allowsUnrecordedRun(JobRecord record) {
-        return !record.paused() && adoption.allowsUnrecordedRun(record);
+        return !record.paused() && timeouts.allowsRun() && adoption.allowsUnrecordedRun(record);
     }
 
     private boolean claim(JobTimer timer, JobCommand.Start start) {

@@ -5,6 +5,7 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -84,12 +85,22 @@ final class JobLeadership {
 
     /** Starts nothing more under a token, and asks the leadership for a higher one until the token has ended. */
     void retire(long ending) {
-        if (ending == token && ending != retiredToken) {
+        if (ending > retiredToken) {
             retiredToken = ending;
             renewalAskedAt = Schedule.LONG_AGO;
-            admitting = false;
-            askForRenewal();
+            if (ending == token) {
+                admitting = false;
+                askForRenewal();
+            }
         }
+    }
+
+    /** As {@link #retire}, but first offers the leadership to another node. */
+    void retireToOtherNode(long ending) {
+        if (admits(ending)) {
+            renewal = leadership.resign();
+        }
+        retire(ending);
     }
 
     private void askForRenewal() {
@@ -97,6 +108,10 @@ final class JobLeadership {
             renewalAskedAt = now;
             renewal = tenure == null ? leadership.resign() : tenure.renewal().renew(token);
         }
+    }
+
+    Duration drainTimeout() {
+        return tenure == null ? Duration.ZERO : tenure.renewal().drainTimeout();
     }
 
     /** Whether ending the token now would disturb no running work. */

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -192,7 +193,12 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         }
         if (first.bean() == bean && first.method().equals(method)) {
             return new JobOptions(
-                    name, leadership(annotation, method), annotation.catchUp(), annotation.rerunInterrupted());
+                    name,
+                    leadership(annotation, method),
+                    annotation.catchUp(),
+                    annotation.rerunInterrupted(),
+                    new DeclaredTimeouts((ConfigurableBeanFactory) Objects.requireNonNull(beanFactory))
+                            .of(type, method));
         }
         if (stated.isEmpty()) {
             logger.warn("Runs of " + method + " are not recorded for a second instance of the bean '" + owner + "'");

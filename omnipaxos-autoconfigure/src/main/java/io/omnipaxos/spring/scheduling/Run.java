@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.RunRecord.Claim;
@@ -166,6 +167,11 @@ final class Run {
     /** Records the reason of the stop now and frees the schedule, although the work continues. Applies only to a stopping run. */
     void abandon() {
         change(() -> state = state == State.STOPPING ? State.ABANDONED : state);
+    }
+
+    /** No handover waits for the run's work any longer. */
+    void releaseHandovers() {
+        context.values(AdmittedWork.class).forEach(AdmittedWork::abandonNestedWork);
     }
 
     private void changeIfQueued(Consumer<RunCall> change) {

@@ -236,6 +236,11 @@ final class RunCall implements CallObserver, JobRun {
     }
 
     @Override
+    public synchronized boolean isStopped() {
+        return barred;
+    }
+
+    @Override
     public void cutShort() {
         cutShort = true;
     }

@@ -1,0 +1,132 @@
+package io.omnipaxos.internal.timers;
+
+import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.spring.StartupFault;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
+
+/** Resolves the timeout of a job: that of its method, of its class, or the default property. Zero means none. */
+public final class DeclaredTimeouts {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(DeclaredTimeouts.class);
+
+    private final ConfigurableBeanFactory beans;
+    private final Environment environment;
+
+    public DeclaredTimeouts(ConfigurableBeanFactory beans) {
+        this.beans = beans;
+        this.environment = beans.getSingleton("environment") instanceof Environment ofContext
+                ? ofContext
+                : new StandardEnvironment();
+    }
+
+    /** Returns the timeout of a job, or throws {@link OmniPaxosStartupException} if it is invalid. */
+    public Duration of(Class<?> type, Method method) {
+        for (AnnotatedElement element : List.of(method, type)) {
+            Duration stated = parse(attribute(element), "The timeout \"%s\" of " + name(type, method));
+            if (stated != null) {
+                return stated;
+            }
+        }
+        String property = environment.getProperty("omnipaxos.scheduling.timeout", "");
+        return Objects.requireNonNullElse(
+                parse(property, "The value \"%s\" of omnipaxos.scheduling.timeout"), Duration.ZERO);
+    }
+
+    /**
+     * Returns the timeouts of a class that are invalid or can never apply, and warns of those that are turned off.
+     *
+     * @param methods its leader-only methods
+     */
+    public List<StartupFault> check(Class<?> type, Collection<Method> methods, boolean prototype) {
+        List<StartupFault> faults = new ArrayList<>();
+        boolean hasJobs = false;
+        for (Method method : methods) {
+            if (!prototype && isRepeated(method)) {
+                hasJobs = true;
+                try {
+                    warnIfIgnored(of(type, method), name(type, method));
+                } catch (OmniPaxosStartupException invalid) {
+                    faults.addAll(invalid.faults());
+                }
+            } else if (!attribute(method).isEmpty()) {
+                faults.add(withoutJob(name(type, method) + " has a timeout, but is not a job"));
+            }
+        }
+        if (!hasJobs && !attribute(type).isEmpty()) {
+            faults.add(withoutJob(type.getName() + " has a timeout, but none of its methods is a job"));
+        }
+        return faults;
+    }
+
+    private void warnIfIgnored(Duration timeout, String method) {
+        if (!timeout.isZero() && !environment.getProperty("omnipaxos.scheduling.record-runs", Boolean.class, true)) {
+            LOGGER.warn(
+                    "The timeout of {} has no effect, because omnipaxos.scheduling.record-runs is false. Remove that property",
+                    method);
+        }
+    }
+
+    private static StartupFault withoutJob(String description) {
+        return new StartupFault(
+                description,
+                "A timeout applies to a @Scheduled method with cron, fixedRate or fixedDelay, in a bean that is not a prototype."
+                        + " Remove the attribute timeout, or move it to such a method.");
+    }
+
+    private static boolean isRepeated(Method method) {
+        Set<Scheduled> schedules =
+                AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
+        return schedules.stream()
+                .anyMatch(each -> each.fixedRate() >= 0
+                        || each.fixedDelay() >= 0
+                        || !(each.cron() + each.fixedRateString() + each.fixedDelayString()).isEmpty());
+    }
+
+    private static String attribute(AnnotatedElement element) {
+        LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(element, LeaderOnly.class);
+        return annotation == null ? "" : annotation.timeout();
+    }
+
+    /** Returns null for a blank value. */
+    private @Nullable Duration parse(String value, String description) {
+        String problem;
+        try {
+            String resolved =
+                    Objects.toString(beans.resolveEmbeddedValue(value), "").strip();
+            Duration timeout = resolved.isEmpty() ? null : DurationStyle.detectAndParse(resolved);
+            if (timeout == null || !timeout.isNegative()) {
+                return timeout;
+            }
+            problem = "it is negative";
+        } catch (IllegalArgumentException invalid) {
+            problem = invalid.getMessage();
+        }
+        throw new OmniPaxosStartupException(
+                List.of(
+                        new StartupFault(
+                                description.formatted(value) + " cannot be used: " + problem,
+                                "Write a duration such as 30m or PT30M, or 0 for no timeout, and define the properties that it refers to.")));
+    }
+
+    private static String name(Class<?> type, Method method) {
+        return type.getName() + "." + method.getName() + "()";
+    }
+}

@@ -1,0 +1,129 @@
+package io.omnipaxos.spring.scheduling;
+
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the runs of a job that exceed its timeout or that an operator cancels. A run that is still at work one drain timeout later is
+ * abandoned, and its token ends. Guarded by the job.
+ */
+final class JobTimeouts {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    /** Each abandoned run keeps a thread and costs a handover, so with this many the job starts no further run on this node. */
+    static final int MAX_ABANDONED = 3;
+
+    private final JobOptions options;
+    private final JobEnvironment environment;
+    private final JobLeadership tenure;
+    private final JobRuns runs;
+
+    /** The runs that were told to stop, and for how long each had run by then. */
+    private final Map<Run, Duration> stopping = new LinkedHashMap<>();
+
+    JobTimeouts(JobOptions options, JobEnvironment environment, JobLeadership tenure, JobRuns runs) {
+        this.options = options;
+        this.environment = environment;
+        this.tenure = tenure;
+        this.runs = runs;
+    }
+
+    boolean allowsRun() {
+        return runs.abandoned().size() < MAX_ABANDONED;
+    }
+
+    void check(JobRecord record) {
+        Map.copyOf(stopping).forEach(this::follow);
+        for (Run run : runs.active()) {
+            if (stopping.containsKey(run)) {
+                continue;
+            }
+            if (isCancelled(run, record)) {
+                stop(run, Outcome.CANCELLED, "was cancelled by an operator");
+            } else if (!options.timeout().isZero() && run.elapsed().compareTo(options.timeout()) >= 0) {
+                stop(run, Outcome.TIMED_OUT, "has exceeded its timeout of " + options.timeout());
+            }
+        }
+    }
+
+    private static boolean isCancelled(Run run, JobRecord record) {
+        return record.runs().stream()
+                .anyMatch(
+                        recorded -> recorded.cancelRequested() && recorded.id().equals(run.id()));
+    }
+
+    private void stop(Run run, Outcome outcome, String reason) {
+        stopping.put(run, run.elapsed());
+        // Cancelling a publisher calls the application, which must not happen under the job's lock.
+        environment.execute(() -> {
+            String stacks = stacks(run);
+            if (run.stop(outcome)) {
+                LOGGER.warn("The run of the job {} for {} {}, and is stopped{}", run.job(), time(run), reason, stacks);
+            }
+        });
+    }
+
+    private void follow(Run run, Duration stoppedAfter) {
+        long token = run.id().token();
+        if (run.state().isOver() && !run.isWorking()) {
+            stopping.remove(run);
+            return;
+        }
+        if (run.state() != Run.State.STOPPING && run.state() != Run.State.ABANDONED) {
+            return;
+        }
+        if (run.elapsed().minus(stoppedAfter).compareTo(tenure.drainTimeout()) >= 0) {
+            stopping.remove(run);
+            abandon(run);
+        } else if (!tenure.admits(token)) {
+            // The token ends anyway. Without a result, the next leader would record an interruption and might rerun it.
+            tenure.retire(token);
+            run.abandon();
+        }
+    }
+
+    private void abandon(Run run) {
+        LOGGER.error(
+                "The run of the job {} for {} has not stopped within omnipaxos.handover.drain-timeout, and is abandoned. Its token {}"
+                        + " ends with a handover, which drains all other work of the same leadership. Give blocking calls their own"
+                        + " timeouts, or give the job its own name{}",
+                run.job(),
+                time(run),
+                run.id().token(),
+                stacks(run));
+        run.abandon();
+        run.releaseHandovers();
+        if (allowsRun()) {
+            tenure.retire(run.id().token());
+            return;
+        }
+        LOGGER.error(
+                "The job {} has {} abandoned runs that are still at work on this node, and starts no further run here until one of"
+                        + " them ends. Remove the cause, and restart this node",
+                run.job(),
+                runs.abandoned().size());
+        tenure.retireToOtherNode(run.id().token());
+    }
+
+    private static Instant time(Run run) {
+        return Instant.ofEpochMilli(run.claim().scheduledAt());
+    }
+
+    private static String stacks(Run run) {
+        return run.threads().stream()
+                .map(thread -> Stream.of(thread.getStackTrace())
+                        .map(frame -> System.lineSeparator() + "\tat " + frame)
+                        .collect(Collectors.joining(
+                                "", System.lineSeparator() + "Thread \"" + thread.getName() + "\":", "")))
+                .collect(Collectors.joining());
+    }
+}
