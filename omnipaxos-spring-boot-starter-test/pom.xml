@@ -60,6 +60,16 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-jdbc</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <!-- Compares the API of all published jars, which meet in this module, with the releases. -->
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp</artifactId>

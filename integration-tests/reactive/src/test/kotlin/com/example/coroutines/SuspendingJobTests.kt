@@ -6,10 +6,12 @@ import io.omnipaxos.spring.LeaderOnly
 import io.omnipaxos.spring.scheduling.ScheduledJobs
 import io.omnipaxos.spring.scheduling.ScheduledRun
 import io.omnipaxos.spring.test.AutoConfigureTestLeadership
+import io.omnipaxos.spring.test.TestJobs
 import io.omnipaxos.spring.test.TestLeadership
 import java.time.Duration
 import java.time.Instant
 import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.async
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
@@ -44,6 +46,18 @@ class SuspendingJobTests @Autowired constructor(
         assertThat(succeeded.outcome()).isEqualTo(Outcome.SUCCEEDED)
         assertThat(failed.outcome()).isEqualTo(Outcome.FAILED)
         assertThat(failed.error()).isEqualTo("java.lang.IllegalStateException: no data")
+    }
+
+    @Test
+    fun `the test kit waits for the function and returns its failure`(@Autowired testJobs: TestJobs): Unit = runBlocking {
+        leadership.elect()
+
+        val result = async(Dispatchers.IO) { testJobs.run("report", Instant.EPOCH) }
+        assertThat(report.times.receive()).isEqualTo(Instant.EPOCH)
+        report.endings.send { error("no data") }
+
+        assertThat(result.await().outcome()).isEqualTo(Outcome.FAILED)
+        assertThat(result.await().failure()).hasMessage("no data")
     }
 
     private suspend fun recordOfRun(ending: () -> Unit): RunRecord {

@@ -1,4 +1,4 @@
-/** Tells the calls of Spring's timers from direct calls of a scheduled method. */
+/** What starts a scheduled method: its timer, a direct call, or a test. */
 @NullMarked
 package io.omnipaxos.internal.timers;
 

@@ -1,11 +1,14 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.memorylog.MemoryLog;
 import io.omnipaxos.node.ServiceLog;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.node.BeanLeadership;
+import io.omnipaxos.spring.node.NeverLeader;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -30,7 +33,18 @@ class JobConfiguration {
         return new JobSchedulingInstaller();
     }
 
-    /** By default null with another leadership than the node's: a test that elects its node expects no job to start. */
+    /** By default runs are recorded only with the node's leadership: a test that elects its node expects no job to start. */
+    @Bean
+    @Lazy
+    Timers omniPaxosTimers(DerivedSettings omniPaxosDerivedSettings, Leadership omniPaxosLeadership) {
+        Boolean stated = omniPaxosDerivedSettings.properties().scheduling().recordRuns();
+        return new Timers(
+                stated == null
+                        ? omniPaxosLeadership instanceof BeanLeadership
+                        : stated && !(omniPaxosLeadership instanceof NeverLeader));
+    }
+
+    /** Null if records are turned off, and by default with a leadership that the application defines. */
     @Bean
     @Lazy
     @ConditionalOnMissingBean
@@ -39,16 +53,17 @@ class JobConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<ServiceLog> omniPaxosNode,
             JobService omniPaxosJobService,
+            Timers omniPaxosTimers,
             Leadership omniPaxosLeadership,
             Leaderships omniPaxosLeaderships,
             LeaderOnlyCalls omniPaxosLeaderOnlyCalls) {
         OmniPaxosProperties.Scheduling properties =
                 omniPaxosDerivedSettings.properties().scheduling();
-        boolean records = properties.recordRuns() == null
-                ? omniPaxosLeadership instanceof BeanLeadership
-                : properties.recordRuns();
-        ServiceLog log = records ? omniPaxosNode.getIfUnique() : null;
+        ServiceLog log = omniPaxosLeadership instanceof NeverLeader ? new NoServiceLog() : omniPaxosNode.getIfUnique();
+        boolean withoutNode = log instanceof NoServiceLog || log instanceof MemoryLog;
         return log == null
+                        || Boolean.FALSE.equals(properties.recordRuns())
+                        || !(withoutNode || omniPaxosTimers.areRecorded())
                 ? null
                 : new ScheduledJobs(
                         log,

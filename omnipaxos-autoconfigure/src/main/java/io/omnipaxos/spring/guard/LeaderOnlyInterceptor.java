@@ -5,6 +5,7 @@ import io.omnipaxos.internal.fencing.JobRun;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
 import io.omnipaxos.internal.timers.TimerCalls;
+import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -45,6 +46,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final UnaryOperator<String> placeholders;
     private final Supplier<LeaderOnlyCalls> calls;
     private final Supplier<Fencing> fencing;
+    private final Supplier<Timers> timers;
     private final SkipWarnings warnings = new SkipWarnings();
 
     /** For the first leader. */
@@ -55,12 +57,14 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             LeadershipResolver leaderships,
             UnaryOperator<String> placeholders,
             Supplier<LeaderOnlyCalls> calls,
-            Supplier<Fencing> fencing) {
+            Supplier<Fencing> fencing,
+            Supplier<Timers> timers) {
         this.rules = rules;
         this.leaderships = leaderships;
         this.placeholders = placeholders;
         this.calls = calls;
         this.fencing = fencing;
+        this.timers = timers;
     }
 
     @Override
@@ -123,6 +127,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
     /** Returns null if the call is skipped, and throws if it is rejected. */
     private @Nullable Admission admitOrRefuse(MethodInvocation invocation, CallObserver observer) {
+        if (isMuted(invocation, observer)) {
+            return null;
+        }
         String name = placeholders.apply(rules.of(invocation).name(invocation.getMethod()));
         Leadership current = leaderships.get(name);
         Admission admission;
@@ -144,6 +151,14 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
         calls.get().add(Outcome.RUN);
         return admission;
+    }
+
+    /** A run of a job calls the same task as a timer, but has an observer. */
+    private boolean isMuted(MethodInvocation invocation, CallObserver observer) {
+        return observer == CallObserver.NONE
+                && rules.of(invocation).isScheduled(invocation.getMethod())
+                && timers.get().areMuted()
+                && TimerCalls.includes(invocation);
     }
 
     /** Such work must not obtain the current token by calling another method. */

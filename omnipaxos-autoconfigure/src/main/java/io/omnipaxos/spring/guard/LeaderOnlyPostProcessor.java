@@ -3,6 +3,7 @@ package io.omnipaxos.spring.guard;
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
+import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLocks;
@@ -55,6 +56,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
     private final transient Advisor exclusive;
     private final transient Advisor nextToMethod;
     private transient volatile Supplier<Fencing> fencing = () -> Fencing.UNAVAILABLE;
+    private transient volatile Supplier<Timers> timers = LeaderOnlyPostProcessor::ordinaryTimers;
     private final transient Advisor lockCheck;
     private transient volatile Supplier<ExclusiveObserver> observer = () -> ExclusiveObserver.NONE;
     private transient volatile Supplier<FencedLocks> locks = LeaderOnlyPostProcessor::noLocks;
@@ -77,7 +79,8 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
                 new LeadershipResolver(leadership, () -> named.get()),
                 name -> placeholders.apply(name),
                 calls,
-                () -> fencing.get());
+                () -> fencing.get(),
+                () -> timers.get());
         this.advisor = new DefaultPointcutAdvisor(new GuardPointcut(rules, Guard.LEADER_ONLY), guard);
         this.ofFurtherCalls =
                 new DefaultPointcutAdvisor(new GuardPointcut(rules, Guard.LEADER_ONLY), guard.ofFurtherCalls());
@@ -106,12 +109,18 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
                 () -> beanFactory.getBeanProvider(Leaderships.class).getIfAvailable(LeaderOnlyPostProcessor::noNames));
         locks = SingletonSupplier.of(
                 () -> beanFactory.getBeanProvider(FencedLocks.class).getIfAvailable(LeaderOnlyPostProcessor::noLocks));
+        timers = SingletonSupplier.of(
+                () -> beanFactory.getBeanProvider(Timers.class).getIfUnique(LeaderOnlyPostProcessor::ordinaryTimers));
         fencing = SingletonSupplier.of(() -> Fencing.of(beanFactory));
         observer = SingletonSupplier.of(() ->
                 beanFactory.getBeanProvider(ExclusiveObserver.class).getIfAvailable(() -> ExclusiveObserver.NONE));
         if (beanFactory instanceof ConfigurableBeanFactory configurable) {
             placeholders = new LeadershipNames(configurable)::resolve;
         }
+    }
+
+    private static Timers ordinaryTimers() {
+        return new Timers(false);
     }
 
     private static Leaderships noNames() {
@@ -129,6 +138,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
         Objects.requireNonNull(named.get());
         Objects.requireNonNull(calls.get());
         Objects.requireNonNull(fencing.get());
+        Objects.requireNonNull(timers.get());
         if (!exclusiveMethods.isEmpty()) {
             Objects.requireNonNull(locks.get());
             Objects.requireNonNull(observer.get());

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.timers.Timers;
 import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.Duration;
@@ -92,6 +93,10 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
             return registration.get();
         }
         JobTimer timer = jobs.add(declaration.options(), describe(task, declaration, declared == null));
+        if (timer == null) {
+            // The bean is a mock.
+            return registration.get();
+        }
         synchronized (this) {
             TaskScheduler scheduler = Objects.requireNonNull(getScheduler());
             setTaskScheduler(new Redirecting(scheduler, timer));
@@ -123,8 +128,11 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
                         ((CronTask) task).getExpression(),
                         Objects.requireNonNullElse(declaration.zone(), clock.getZone()),
                         overlaps);
+        Timers timers = Objects.requireNonNull(beanFactory)
+                .getBeanProvider(Timers.class)
+                .getIfUnique();
         return new JobTask(
-                schedule,
+                timers == null || timers.areRecorded() ? schedule : new RequestOnlySchedule(schedule.key()),
                 declaration.method(),
                 task.getRunnable(),
                 declaration.asynchronous(),
@@ -159,7 +167,9 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
             if (task != timer.task().runnable()) {
                 return scheduling.apply(scheduler, task);
             }
-            F future = scheduling.apply(timer.timekeeper(), timer.trigger());
+            F future = timer.schedule() instanceof RequestOnlySchedule
+                    ? scheduling.apply(scheduler, task)
+                    : scheduling.apply(timer.timekeeper(), timer.trigger());
             timer.scheduledAs(future);
             return future;
         }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what one {@code @Scheduled} annotation requires next. Times are milliseconds since the epoch. */
-sealed interface Schedule permits CronSchedule, PeriodicSchedule {
+sealed interface Schedule permits CronSchedule, PeriodicSchedule, RequestOnlySchedule {
 
     /** Before every time. Safe to subtract from. */
     long LONG_AGO = Long.MIN_VALUE / 4;

@@ -15,7 +15,8 @@ public record ScheduledRun(String job, Instant scheduledTime) {
     /**
      * Returns the run that the calling thread belongs to. It follows the work to other threads as the fencing token does.
      *
-     * @return empty if the method was called directly, or if {@code omnipaxos.scheduling.record-runs} is false
+     * @return empty if the method was called directly, or if {@code omnipaxos.scheduling.record-runs} is false. A test supplies
+     *     a run with {@code TestJobs}
      */
     public static Optional<ScheduledRun> current() {
         return Optional.ofNullable(Run.CURRENT.get());

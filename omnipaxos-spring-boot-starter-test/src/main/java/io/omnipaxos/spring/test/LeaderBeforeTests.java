@@ -15,12 +15,12 @@ record LeaderBeforeTests(ApplicationContext context) implements ApplicationListe
 
     @Override
     public void onApplicationEvent(ApplicationContextEvent event) {
-        if (event.getApplicationContext() == context && isAlone()) {
+        if (event.getApplicationContext() == context && isAlone(context)) {
             context.getBeanProvider(BeanLeadership.class).ifAvailable(BeanLeadership::awaitFirstLeader);
         }
     }
 
-    private boolean isAlone() {
+    static boolean isAlone(ApplicationContext context) {
         NodeSettings node = context.getBeanProvider(NodeSettings.class).getIfAvailable();
         OmniPaxosProperties properties =
                 context.getBeanProvider(OmniPaxosProperties.class).getIfAvailable();

@@ -2,6 +2,9 @@ package io.omnipaxos.spring.test;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.springframework.aot.AotDetector;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
@@ -46,6 +49,17 @@ record TestDefaults(boolean leadership) implements ContextCustomizer {
             sources.addFirst(new MapPropertySource(NAME + "Leadership", Map.of("omnipaxos.enabled", "false")));
         } else {
             context.addApplicationListener(new LeaderBeforeTests(context));
+            register(context, ContextPause.BEAN_NAME, ContextPause.class);
+        }
+        register(context, "omniPaxosTestJobs", TestJobs.class);
+    }
+
+    /** A context that was processed ahead of time has the definition already. */
+    private static void register(ConfigurableApplicationContext context, String name, Class<?> type) {
+        if (!AotDetector.useGeneratedArtifacts() && context instanceof BeanDefinitionRegistry registry) {
+            RootBeanDefinition definition = new RootBeanDefinition(type);
+            definition.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+            registry.registerBeanDefinition(name, definition);
         }
     }
 

@@ -1,0 +1,40 @@
+package io.omnipaxos.spring.autoconfigure;
+
+import io.omnipaxos.node.AppendException;
+import io.omnipaxos.node.Committed;
+import io.omnipaxos.node.ServiceLog;
+import java.util.concurrent.CompletableFuture;
+
+/** The log of a node that is switched off. It claims every feature level, so that an operation fails with the real reason. */
+final class NoServiceLog implements ServiceLog {
+
+    @Override
+    public CompletableFuture<Committed> append(int service, byte[] command) {
+        return refuse();
+    }
+
+    @Override
+    public CompletableFuture<Long> readBarrier() {
+        return refuse();
+    }
+
+    @Override
+    public CompletableFuture<Long> snapshot() {
+        return refuse();
+    }
+
+    @Override
+    public int featureLevel() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public CompletableFuture<Integer> raiseFeatureLevel(int level) {
+        return refuse();
+    }
+
+    private static <T> CompletableFuture<T> refuse() {
+        return CompletableFuture.failedFuture(
+                new AppendException(AppendException.Outcome.NO_LEADER, DisabledConfiguration.REASON));
+    }
+}

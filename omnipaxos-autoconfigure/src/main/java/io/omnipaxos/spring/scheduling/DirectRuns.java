@@ -1,0 +1,188 @@
+package io.omnipaxos.spring.scheduling;
+
+import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.timers.JobRunner;
+import io.omnipaxos.internal.timers.TimerCalls;
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.RunRecord.Trigger;
+import io.omnipaxos.service.job.Turn;
+import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.guard.LeaderOnlyRules;
+import io.omnipaxos.spring.names.LeadershipNames;
+import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.support.NoOpTaskScheduler;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Gives a job an ordinary {@link Run} on the calling thread, without a claim in the log. It finds jobs whether or not they have timers. */
+final class DirectRuns implements JobRunner {
+
+    private final ConfigurableListableBeanFactory beans;
+    private final LeaderOnlyRules rules = new LeaderOnlyRules();
+
+    /** @param leadership empty for the cluster's */
+    private record Target(String bean, Method method, String leadership) {}
+
+    DirectRuns(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public SortedSet<String> names() {
+        return new TreeSet<>(jobs().keySet());
+    }
+
+    private SortedMap<String, Target> jobs() {
+        SortedMap<String, Target> jobs = new TreeMap<>();
+        for (String bean : beans.getBeanNamesForType(Object.class, true, false)) {
+            Class<?> target = AutoProxyUtils.determineTargetClass(beans, bean);
+            if (target != null && !ScopedProxyUtils.isScopedTarget(bean)) {
+                Class<?> type = ClassUtils.getUserClass(target);
+                ReflectionUtils.MethodFilter isJob =
+                        method -> rules.otherwise(type, method) != null && TimerCalls.isScheduled(method);
+                for (Method method : MethodIntrospector.selectMethods(type, isJob)) {
+                    String leadership = new LeadershipNames(beans).resolve(rules.name(type, method));
+                    jobs.putIfAbsent(name(bean, type, method), new Target(bean, method, leadership));
+                }
+            }
+        }
+        return jobs;
+    }
+
+    private String name(String bean, Class<?> type, Method method) {
+        LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
+        if (annotation == null) {
+            annotation = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class));
+        }
+        String stated = new EmbeddedValueResolver(beans).resolveStringValue(annotation.job());
+        return stated == null || stated.isBlank() ? bean + "." + method.getName() : stated.strip();
+    }
+
+    @Override
+    public <T> T run(
+            String job, Instant scheduledTime, String scope, BiFunction<Outcome, @Nullable Throwable, T> result)
+            throws InterruptedException {
+        Target target = jobs().get(job);
+        if (target == null) {
+            throw new IllegalArgumentException("There is no job '" + job
+                    + "'. The @LeaderOnly @Scheduled methods of this context have the names " + names());
+        }
+        JobTask task = task(target, new ScheduledRun(job, scheduledTime));
+        Leadership leadership = new LeadershipResolver(
+                        () -> beans.getBean(Leadership.class), () -> beans.getBean(Leaderships.class))
+                .get(target.leadership());
+        Admission admission;
+        try {
+            admission = leadership.admit();
+        } catch (NotLeaderException refused) {
+            return result.apply(Outcome.SKIPPED, notElected(job, target, refused));
+        }
+        try (admission) {
+            Run run = complete(job + " (" + scope + ")", scheduledTime, task, admission);
+            Run.Result ended = run.report(leadership.holdsLease(admission.fencingToken()));
+            // Spring's task wraps a checked exception.
+            return result.apply(
+                    ended.outcome(),
+                    ended.failure() instanceof UndeclaredThrowableException wrapper
+                            ? wrapper.getCause()
+                            : ended.failure());
+        }
+    }
+
+    private static NotLeaderException notElected(String job, Target target, NotLeaderException refused) {
+        String name = target.leadership().isEmpty() ? "" : '"' + target.leadership() + '"';
+        return new NotLeaderException(
+                "The job " + job + " did not run: " + refused.getMessage() + ". Call TestLeadership.elect(" + name
+                        + ") first",
+                refused.leader().orElse(null));
+    }
+
+    /** @param fencedAs the name under which a fenced job stores its time */
+    private static Run complete(String fencedAs, Instant scheduledTime, JobTask task, Admission admission)
+            throws InterruptedException {
+        long now = task.clock().millis();
+        Claim claim = new Claim(task.schedule().key(), Trigger.SCHEDULE, scheduledTime.toEpochMilli(), now, 1, 1);
+        RunIdentity identity =
+                new RunIdentity(fencedAs, new Turn(admission.fencingToken(), 1), claim, 0, () -> JobRecord.EMPTY);
+        CountDownLatch over = new CountDownLatch(1);
+        Run run = new Run(identity, task, admission, changed -> {
+            if (changed.state().isOver()) {
+                over.countDown();
+            }
+        });
+        run.begin(now);
+        try {
+            run.call();
+        } catch (Throwable inTheResult) {
+            // The run has noted it.
+        }
+        run.expectNoCalls();
+        // The job may have set the interrupt flag itself.
+        if (over.getCount() > 0) {
+            over.await();
+        }
+        return run;
+    }
+
+    @SuppressWarnings("try")
+    private JobTask task(Target target, ScheduledRun scheduled) {
+        Object bean = beans.getBean(target.bean());
+        boolean asynchronous = AsyncCalls.follow(target.method(), bean);
+        Runnable call = new SpringTasks().of(target.method(), bean);
+        TaskScheduler none = new NoOpTaskScheduler();
+        return new JobTask(
+                new RequestOnlySchedule("test"),
+                target.method(),
+                () -> {
+                    try (Admission.Scope named = Run.CURRENT.bind(scheduled)) {
+                        call.run();
+                    }
+                },
+                asynchronous,
+                none,
+                new SchedulerThreads(none),
+                Clock.systemUTC(),
+                false,
+                false);
+    }
+
+    /** Lets Spring create the task of a method, which may subscribe to a publisher or a coroutine. Nothing is scheduled. */
+    private static final class SpringTasks extends ScheduledAnnotationBeanPostProcessor {
+
+        Runnable of(Method method, Object bean) {
+            processScheduled(
+                    AnnotationUtils.synthesizeAnnotation(Map.of("fixedRate", 1L), Scheduled.class, method),
+                    method,
+                    bean);
+            return getScheduledTasks().iterator().next().getTask().getRunnable();
+        }
+    }
+}

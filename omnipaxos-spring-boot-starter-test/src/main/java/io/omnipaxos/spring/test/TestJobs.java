@@ -1,0 +1,69 @@
+package io.omnipaxos.spring.test;
+
+import io.omnipaxos.internal.timers.JobRunner;
+import io.omnipaxos.internal.timers.Timers;
+import java.time.Instant;
+import java.util.Set;
+import java.util.UUID;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.support.SpringFactoriesLoader;
+import org.springframework.core.io.support.SpringFactoriesLoader.ArgumentResolver;
+
+/**
+ * Runs {@code @LeaderOnly @Scheduled} methods when a test says so. Any Spring test can inject this bean, with or without
+ * {@code @EnableScheduling}. With {@link AutoConfigureTestLeadership}, the timers of jobs do nothing during a test that injects it.
+ */
+public final class TestJobs {
+
+    private final ConfigurableListableBeanFactory beans;
+    private final JobRunner runner;
+
+    private volatile String test = newScope();
+
+    TestJobs(ConfigurableApplicationContext context) {
+        this.beans = context.getBeanFactory();
+        this.runner = SpringFactoriesLoader.forDefaultResourceLocation(context.getClassLoader())
+                .load(JobRunner.class, ArgumentResolver.of(ConfigurableListableBeanFactory.class, beans))
+                .get(0);
+    }
+
+    /** Returns the names of the jobs in this context, in alphabetical order. */
+    public Set<String> names() {
+        return runner.names();
+    }
+
+    /**
+     * Calls a job's method through its proxy on this thread, with a fencing token and a
+     * {@link io.omnipaxos.spring.scheduling.ScheduledRun}. Waits for the work of an {@code @Async} method, a publisher or a coroutine.
+     * The transaction of a fenced job commits once for each time within one test.
+     *
+     * <p>The run is not recorded, has no timeout, and ignores a pause. The time need not fit the schedule.
+     *
+     * @param job the attribute {@code job}, or else the bean's name, a dot and the method's name
+     * @return how the run has ended; what the job throws is not thrown here
+     * @throws IllegalArgumentException if there is no such job
+     */
+    public JobResult run(String job, Instant scheduledTime) {
+        try {
+            return runner.run(job, scheduledTime, test, JobResult::new);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while waiting for the job " + job, interrupted);
+        }
+    }
+
+    void beforeTest(boolean mutesTimers) {
+        test = newScope();
+        muteTimers(mutesTimers);
+    }
+
+    void muteTimers(boolean muted) {
+        beans.getBeanProvider(Timers.class).ifUnique(timers -> timers.setMuted(muted));
+    }
+
+    /** Random, because a database can outlive the JVM. */
+    private static String newScope() {
+        return "test " + UUID.randomUUID();
+    }
+}
