@@ -131,7 +131,7 @@ final class FencedCall {
         for (FencedTransaction own : current) {
             if (own.canStoreTimeOf(grant)) {
                 timesDatabase = own.database();
-                boolean isNew = own.claimTime();
+                boolean isNew = run.entersMethod(!own.claimTime());
                 if (!isNew) {
                     LOGGER.info(
                             "The job {} does nothing, because its transaction for {} has already committed",

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +26,7 @@ final class FencedTransaction {
 
     private @Nullable ConnectionHolder holder;
     private @Nullable Time time;
+    private boolean isOfMethod;
     private boolean storesTime;
     private boolean isCommitting;
 
@@ -159,6 +161,7 @@ final class FencedTransaction {
     /** Makes this the transaction that stores the run's time, or returns false if that is already stored. */
     boolean claimTime() {
         storesTime = !Objects.requireNonNull(time).wasStored();
+        isOfMethod = storesTime || time.run().sharesTime();
         return storesTime;
     }
 
@@ -234,8 +237,7 @@ final class FencedTransaction {
     /** The time is inserted last, because an earlier insert of a paused leader would block the rerun. */
     private void write() throws SQLException {
         if (storesTime && time != null) {
-            rows(time.grant())
-                    .insertTime(time.grant().job(time.run()), time.run().scheduledAt(), time.grant().token);
+            insertTime(time);
         }
         for (Fence fence : fences) {
             Grant grant = fence.grant();
@@ -245,9 +247,22 @@ final class FencedTransaction {
         }
     }
 
+    private void insertTime(Time stored) throws SQLException {
+        Savepoint before = stored.run().sharesTime() ? connection().setSavepoint() : null;
+        try {
+            rows(stored.grant())
+                    .insertTime(stored.grant().job(stored.run()), stored.run().scheduledAt(), stored.grant().token);
+        } catch (SQLException failure) {
+            if (before == null || !SqlDialect.isDuplicateKey(failure)) {
+                throw failure;
+            }
+            connection().rollback(before);
+        }
+    }
+
     /** If the commit was sent, its outcome is unknown. A rollback proves nothing then, because JPA skips it after a failed commit. */
     void notConfirmed() {
-        if (isCommitting && storesTime && time != null) {
+        if (isCommitting && isOfMethod && time != null) {
             time.run().cutShort();
         }
     }

@@ -19,6 +19,19 @@ public interface JobRun {
         return false;
     }
 
+    /**
+     * Decides whether the method is called in its own transaction. A stored time usually prevents that, but not if a scheduler
+     * calls the method several times in one run, as for several tenants, and an earlier call has stored it.
+     */
+    default boolean entersMethod(boolean timeIsStored) {
+        return !timeIsStored;
+    }
+
+    /** Whether another call of the same run may store the time at the same moment. */
+    default boolean sharesTime() {
+        return false;
+    }
+
     /** Fencing has refused a transaction of the run, or the outcome of its commit is unknown. A failure is then an interruption. */
     void cutShort();
 }

@@ -155,7 +155,7 @@ final class DirectRuns implements JobRunner {
     @SuppressWarnings("try")
     private JobTask task(Target target, ScheduledRun scheduled) {
         Object bean = beans.getBean(target.bean());
-        boolean asynchronous = AsyncCalls.follow(target.method(), bean);
+        boolean asynchronous = CallFollower.follow(target.method(), bean);
         Runnable call = new SpringTasks().of(target.method(), bean);
         TaskScheduler none = new NoOpTaskScheduler();
         return new JobTask(

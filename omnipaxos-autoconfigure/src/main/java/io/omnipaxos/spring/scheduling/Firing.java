@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.scheduling;
 
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -26,7 +26,9 @@ final class Firing implements SchedulingAwareRunnable {
     private final Consumer<Firing> action;
     private final CompletableFuture<@Nullable Run> assignment = new CompletableFuture<>();
 
-    private final List<Thread> callers = new ArrayList<>();
+    /** The threads that have called it, and whether each ends with the task and its wrappers. */
+    private final Map<Thread, Boolean> callers = new HashMap<>();
+
     private int openCalls;
     private long quietSince = Schedule.NEVER;
     private volatile @Nullable Future<?> future;
@@ -56,8 +58,9 @@ final class Firing implements SchedulingAwareRunnable {
 
     @Override
     public void run() {
+        boolean endsWithTask = task.threads().endsWithTask();
         synchronized (this) {
-            callers.add(Thread.currentThread());
+            callers.put(Thread.currentThread(), endsWithTask);
             openCalls++;
             quietSince = Schedule.NEVER;
         }
@@ -93,6 +96,12 @@ final class Firing implements SchedulingAwareRunnable {
         return assignment.join();
     }
 
+    /** Whether a shutdown of the scheduler has removed the task. */
+    boolean isCancelled() {
+        Future<?> scheduled = future;
+        return scheduled != null && scheduled.isCancelled();
+    }
+
     /** Whether the scheduler has yet to start the task, or is still in it or in a wrapper of it. */
     boolean holdsThread() {
         Future<?> scheduled = future;
@@ -100,7 +109,9 @@ final class Firing implements SchedulingAwareRunnable {
         synchronized (this) {
             return !returned
                     || openCalls > 0
-                    || callers.stream().anyMatch(thread -> task.threads().endsWithTask(thread) && thread.isAlive());
+                    || callers.entrySet().stream()
+                            .anyMatch(caller ->
+                                    caller.getValue() && caller.getKey().isAlive());
         }
     }
 
@@ -112,9 +123,9 @@ final class Firing implements SchedulingAwareRunnable {
         synchronized (this) {
             quietSince = Math.min(quietSince, now);
             boolean onOwnThread = !callers.isEmpty()
-                    && callers.stream()
-                            .allMatch(thread ->
-                                    thread.equals(returnedOn) || task.threads().endsWithTask(thread));
+                    && callers.entrySet().stream()
+                            .allMatch(caller ->
+                                    caller.getValue() || caller.getKey().equals(returnedOn));
             return onOwnThread || now - quietSince >= LINGER_MILLIS;
         }
     }

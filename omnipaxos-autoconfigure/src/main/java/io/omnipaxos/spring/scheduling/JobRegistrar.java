@@ -12,6 +12,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
@@ -30,6 +32,8 @@ import org.springframework.scheduling.config.TaskSchedulerRouter;
  * {@code scheduledtasks} endpoint and code that runs a task directly are unaffected.
  */
 final class JobRegistrar extends ScheduledTaskRegistrar {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     /** Jobs that Spring registers before it has a scheduler. */
     private final IdentityHashMap<Task, Declaration> pending = new IdentityHashMap<>();
@@ -131,13 +135,21 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         Timers timers = Objects.requireNonNull(beanFactory)
                 .getBeanProvider(Timers.class)
                 .getIfUnique();
+        SchedulerThreads threads = new SchedulerThreads(target);
+        if (task instanceof IntervalTask && schedule.isRecorded() && threads.wrapsOnlyPeriodicTasks()) {
+            LOGGER.warn(
+                    "The scheduler {} overrides the scheduling of periodic tasks, which does not apply to the job {}."
+                            + " Override schedule(Runnable, Trigger) in the same way",
+                    target.getClass().getName(),
+                    declaration.options().name());
+        }
         return new JobTask(
                 timers == null || timers.areRecorded() ? schedule : new RequestOnlySchedule(schedule.key()),
                 declaration.method(),
                 task.getRunnable(),
                 declaration.asynchronous(),
                 scheduler,
-                new SchedulerThreads(target),
+                threads,
                 clock,
                 overlaps,
                 atStartup);

@@ -123,7 +123,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         JobOptions options = options(method, bean);
         JobRegistrar.Declaration declaration = options == null
                 ? null
-                : new JobRegistrar.Declaration(options, method, zone(scheduled), AsyncCalls.follow(method, bean));
+                : new JobRegistrar.Declaration(options, method, zone(scheduled), CallFollower.follow(method, bean));
         registrar.declare(declaration, () -> super.processScheduled(scheduled, method, bean));
         if (options != null) {
             synchronized (owners) {

@@ -254,7 +254,8 @@ final class JobTimer {
                 && (!tenure.isAdmitting() || isCancelled() || Math.abs(now - unstartedSince) >= MAX_UNSTARTED_MILLIS)) {
             overdue.giveBack();
         }
-        if (waiting != null && waiting.isAssigned()) {
+        if (waiting != null && (waiting.isAssigned() || waiting.isCancelled())) {
+            waiting.assign(null);
             waiting = null;
         } else if (waiting != null && waiting.isOver(now)) {
             demand(waiting, now);

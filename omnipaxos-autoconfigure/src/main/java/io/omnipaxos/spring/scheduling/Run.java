@@ -9,9 +9,9 @@ import io.omnipaxos.service.job.Turn;
 import io.omnipaxos.spring.guard.CallObserver;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -56,7 +56,7 @@ final class Run {
     /** An admission can interrupt one thread. Concurrent calls only inherit it, and the guard admits each of them. */
     private final AtomicBoolean admissionBound = new AtomicBoolean();
 
-    private final List<RunCall> calls = new ArrayList<>();
+    private final List<RunCall> calls = new CopyOnWriteArrayList<>();
     private State state = State.CLAIMED;
     private boolean expectsCalls = true;
     private @Nullable Outcome stopReason;
@@ -112,7 +112,7 @@ final class Run {
                 return;
             }
             late = reported != null || state == State.ENDED;
-            call = new RunCall(identity, task, this::update);
+            call = new RunCall(identity, task, calls, this::update);
             calls.add(call);
         }
         boolean binds = !late && admissionBound.compareAndSet(false, true);

@@ -13,10 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One call of a job's method through its proxy, with all retries. It is at work while a scheduler thread or the executor of
- * {@code @Async} is in it, or the guard has admitted an attempt that has not completed. Thread-safe.
+ * {@code @Async} is in it, its publisher has a subscription, or the guard has admitted an attempt that has not completed. Thread-safe.
  */
 final class RunCall implements CallObserver, JobRun {
 
@@ -35,15 +37,20 @@ final class RunCall implements CallObserver, JobRun {
         RETRY_REFUSED
     }
 
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
     private final RunIdentity run;
     private final JobTask task;
+    private final List<RunCall> callsOfRun;
     private final Runnable listener;
     private final CompletableFuture<RuntimeException> cancellation = new CompletableFuture<>();
 
     private final List<Thread> threads = new ArrayList<>();
     private final Set<Thread> interruptedThreads = new HashSet<>();
     private boolean onScheduler = true;
+    private int subscriptions;
     private int openAttempts;
+    private @Nullable Throwable doubt;
     private Attempt attempt;
     private boolean barred;
     private @Nullable Throwable failure;
@@ -51,11 +58,13 @@ final class RunCall implements CallObserver, JobRun {
     private volatile boolean cutShort;
 
     /**
+     * @param callsOfRun thread-safe; will include this one
      * @param listener called when the call may have begun or ceased to work, without its lock
      */
-    RunCall(RunIdentity run, JobTask task, Runnable listener) {
+    RunCall(RunIdentity run, JobTask task, List<RunCall> callsOfRun, Runnable listener) {
         this.run = run;
         this.task = task;
+        this.callsOfRun = callsOfRun;
         this.listener = listener;
         this.attempt = task.asynchronous() ? Attempt.QUEUED : Attempt.NONE;
     }
@@ -113,6 +122,19 @@ final class RunCall implements CallObserver, JobRun {
                 boolean unused = Thread.interrupted();
             }
             onScheduler &= !scheduler;
+            failure = thrown == null ? failure : thrown;
+            lastActiveNanos = System.nanoTime();
+        }
+        listener.run();
+    }
+
+    synchronized void subscribed() {
+        subscriptions++;
+    }
+
+    void unsubscribed(@Nullable Throwable thrown) {
+        synchronized (this) {
+            subscriptions--;
             failure = thrown == null ? failure : thrown;
             lastActiveNanos = System.nanoTime();
         }
@@ -245,10 +267,34 @@ final class RunCall implements CallObserver, JobRun {
         cutShort = true;
     }
 
+    /**
+     * The table has one row for a time, which does not say which call of the run has stored it. So a further call can ignore the
+     * row only if it cannot have run before. Otherwise it is left out like the first, but the run must not look complete.
+     */
+    @Override
+    public synchronized boolean entersMethod(boolean timeIsStored) {
+        int position = callsOfRun.indexOf(this);
+        if (!timeIsStored || position == 0) {
+            return !timeIsStored;
+        }
+        if (run.repeatsTime() || cutShort || callsOfRun.get(position - 1).wasCutShort()) {
+            doubt = new IllegalStateException("Call " + (position + 1) + " of the run was left out, because its time is"
+                    + " stored and it may have committed before. Check whether its work was done");
+            LOGGER.error("The job {} is incomplete: {}", run.job(), doubt.getMessage());
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public boolean sharesTime() {
+        return callsOfRun.size() > 1 && !run.repeatsTime();
+    }
+
     // For the run
 
     synchronized boolean isWorking() {
-        return onScheduler || !threads.isEmpty() || openAttempts > 0;
+        return onScheduler || !threads.isEmpty() || subscriptions > 0 || openAttempts > 0;
     }
 
     synchronized boolean isOnScheduler() {
@@ -277,6 +323,9 @@ final class RunCall implements CallObserver, JobRun {
 
     /** The guard skips an attempt by returning normally. */
     synchronized @Nullable Throwable failure() {
+        if (doubt != null) {
+            return doubt;
+        }
         return failure == null && (attempt == Attempt.REFUSED || attempt == Attempt.RETRY_REFUSED)
                 ? new NotLeaderException("a call or a retry was skipped, because the leadership has ended", null)
                 : failure;

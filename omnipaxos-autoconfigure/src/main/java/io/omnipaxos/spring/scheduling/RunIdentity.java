@@ -18,6 +18,13 @@ record RunIdentity(String job, Turn id, Claim claim, long previousCursor, Suppli
         return id.sequence() != 0;
     }
 
+    /** Whether an earlier run had the same time. */
+    boolean repeatsTime() {
+        return claim.attempt() > 1
+                || jobRecord.get().runs().stream()
+                        .anyMatch(run -> !run.id().equals(id) && run.claim().scheduledAt() == claim.scheduledAt());
+    }
+
     /** A record without this run proves nothing, because the node may be replaying its log after a restart. */
     boolean isOnRecord(long time) {
         JobRecord record = jobRecord.get();

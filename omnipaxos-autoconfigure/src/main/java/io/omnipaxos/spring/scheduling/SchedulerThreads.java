@@ -1,19 +1,42 @@
 package io.omnipaxos.spring.scheduling;
 
+import java.lang.reflect.Method;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** What is known about the threads of a job's scheduler, which is nothing unless it is one of Spring's. */
 record SchedulerThreads(TaskScheduler scheduler) {
 
-    /** Whether the scheduler has started this thread for one task. */
-    boolean endsWithTask(Thread thread) {
+    /** Whether the scheduler has started the calling thread for one task. It could also have passed the task to a pool. */
+    boolean endsWithTask() {
         return scheduler instanceof SimpleAsyncTaskScheduler perTask
-                && thread.getName().startsWith(perTask.getThreadNamePrefix());
+                && Thread.currentThread().getName().matches(Pattern.quote(perTask.getThreadNamePrefix()) + "\\d+")
+                && StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.noneMatch(frame -> frame.getMethodName().equals("runWorker")));
+    }
+
+    /** Whether a subclass changes how periodic tasks are scheduled, but not tasks with a trigger, which recorded runs use. */
+    boolean wrapsOnlyPeriodicTasks() {
+        Set<String> own = new HashSet<>();
+        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(ClassUtils.getUserClass(scheduler))) {
+            if (!method.getDeclaringClass().getName().startsWith("org.springframework.")) {
+                own.add(List.of(method.getParameterTypes()).contains(Trigger.class) ? "trigger" : method.getName());
+            }
+        }
+        return !own.contains("trigger")
+                && (own.contains("scheduleAtFixedRate") || own.contains("scheduleWithFixedDelay"));
     }
 
     /** Makes up for threads that abandoned runs hold, or takes that back with a negative count. */

@@ -43,7 +43,8 @@ final class SimulatedNode implements Leadership {
         NONE,
         LOST,
         RESPONSE_LOST,
-        LATE
+        LATE,
+        STALLED
     }
 
     private static final ClockReading NOW = new ClockReading(0, 0);
@@ -64,6 +65,7 @@ final class SimulatedNode implements Leadership {
     private final Queue<Runnable> schedulerQueue = new ArrayDeque<>();
     private final List<SpringTimer> timers = new ArrayList<>();
     private final List<byte[]> lateCommands = new ArrayList<>();
+    private final List<Runnable> stalledCommands = new ArrayList<>();
     private Ballot ballot = Ballot.NONE;
     private boolean threadBusy;
 
@@ -240,6 +242,11 @@ final class SimulatedNode implements Leadership {
 
     private CompletableFuture<Committed> append(byte[] command) {
         Fault fault = faults.get();
+        if (fault == Fault.STALLED) {
+            CompletableFuture<Committed> committed = new CompletableFuture<>();
+            stalledCommands.add(() -> committed.complete(new Committed(1, cluster.apply(command))));
+            return committed;
+        }
         if (fault == Fault.LATE) {
             lateCommands.add(command);
         }
@@ -247,6 +254,12 @@ final class SimulatedNode implements Leadership {
         return fault == Fault.NONE
                 ? CompletableFuture.completedFuture(new Committed(1, result))
                 : CompletableFuture.failedFuture(new AppendException(AppendException.Outcome.UNKNOWN, "simulated"));
+    }
+
+    void commitStalled() {
+        while (!stalledCommands.isEmpty()) {
+            stalledCommands.remove(0).run();
+        }
     }
 
     void lead(long token) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.spring.guard.CallObserver;
 import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -11,19 +12,45 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ClassUtils;
 
-/** Follows the call of a job to the executor of {@code @Async}, where the guard alone would see only single attempts. */
-final class AsyncCalls {
+/**
+ * Follows the call of a job to the executor of {@code @Async} and through a subscription. The guard alone sees only single attempts,
+ * because it lies inside the advice that retries them.
+ */
+final class CallFollower {
 
     private static final String ATTRIBUTE = RunCall.class.getName();
-    private static final MethodInterceptor SUBMIT = AsyncCalls::submit;
-    private static final MethodInterceptor EXECUTE = AsyncCalls::execute;
+    private static final MethodInterceptor SUBMIT = CallFollower::submit;
+    private static final MethodInterceptor EXECUTE = CallFollower::execute;
 
-    private AsyncCalls() {}
+    private static final MethodInterceptor SUBSCRIBE =
+            invocation -> ReactiveCalls.follow(invocation.proceed(), invocation.getMethod());
 
-    /** Advises each proxy of the bean that submits the method to an executor, and returns whether there is one. */
-    static boolean follow(Method method, @Nullable Object bean) {
+    private static final boolean REACTOR_PRESENT =
+            ClassUtils.isPresent("reactor.core.publisher.Flux", CallFollower.class.getClassLoader());
+
+    private CallFollower() {}
+
+    /** Advises the bean's proxies, and returns whether one of them submits the method to an executor. */
+    static boolean follow(Method method, Object bean) {
+        boolean reactive = KotlinDetector.isSuspendingFunction(method)
+                || method.getReturnType().getName().matches("reactor\\.core\\..*|org\\.reactivestreams\\.Publisher");
+        if (reactive
+                && REACTOR_PRESENT
+                && bean instanceof Advised proxy
+                && !proxy.isFrozen()
+                && proxy.indexOf(SUBSCRIBE) < 0) {
+            proxy.addAdvisor(0, new DefaultPointcutAdvisor(new WithTimer(), SUBSCRIBE));
+        }
+        return followToExecutor(method, bean);
+    }
+
+    private static boolean followToExecutor(Method method, @Nullable Object bean) {
         if (!(bean instanceof Advised proxy)) {
             return false;
         }
@@ -41,7 +68,7 @@ final class AsyncCalls {
                 return true;
             }
         }
-        return follow(method, AopProxyUtils.getSingletonTarget(bean));
+        return followToExecutor(method, AopProxyUtils.getSingletonTarget(bean));
     }
 
     private static @Nullable Object submit(MethodInvocation invocation) throws Throwable {
@@ -57,5 +84,13 @@ final class AsyncCalls {
                         && ofProxy.getUserAttribute(ATTRIBUTE) instanceof RunCall call
                 ? call.onExecutor(invocation)
                 : invocation.proceed();
+    }
+
+    private static final class WithTimer extends StaticMethodMatcherPointcut {
+
+        @Override
+        public boolean matches(Method method, Class<?> type) {
+            return TimerCalls.isScheduled(AopUtils.getMostSpecificMethod(method, type));
+        }
     }
 }

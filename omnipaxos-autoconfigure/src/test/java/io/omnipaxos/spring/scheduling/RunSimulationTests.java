@@ -1,0 +1,180 @@
+package io.omnipaxos.spring.scheduling;
+
+import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.spring.scheduling.SimulatedCluster.Started;
+import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Schedulers that wrap their tasks, and nodes without a leader, in virtual time. */
+class RunSimulationTests {
+
+    private static final String MINUTELY = "0 * * * * *";
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:30Z", Duration.ofSeconds(1));
+    private SimulatedNode node;
+
+    @BeforeEach
+    void createNode() {
+        cluster.featureLevel = 3;
+        node = cluster.node();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cron", "rate", "delay"})
+    void oneClaimCoversAllTenantsOfLatePunctualAndRequestedRuns(String kind) {
+        switch (kind) {
+            case "cron" -> node.cron(MINUTELY);
+            case "rate" -> node.fixedRate(MINUTE, Duration.ofSeconds(30));
+            default -> node.fixedDelay(MINUTE);
+        }
+        node.wrapper = RunSimulationTests::forThreeTenants;
+        cluster.pass("40s");
+
+        cluster.elect(node);
+        cluster.pass("70s");
+        node.jobs.requestRun(JOB).join();
+        cluster.pass("2s");
+
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.SUCCEEDED, Outcome.SUCCEEDED);
+        assertThat(cluster.started).hasSize(9);
+        assertThat(cluster.started.stream().map(Started::scheduled).distinct()).hasSize(3);
+    }
+
+    @Test
+    void aFailureThatTheWrapperCatchesFailsTheRun() {
+        node.cron(MINUTELY).wrapper = RunSimulationTests::forThreeTenants;
+        node.work = () -> {
+            if (cluster.started.size() == 2) {
+                throw new IllegalStateException("second tenant");
+            }
+        };
+
+        cluster.elect(node);
+        cluster.pass("35s");
+
+        assertThat(cluster.started).hasSize(3);
+        assertThat(outcomes()).containsExactly(Outcome.FAILED);
+        assertThat(cluster.record().runs().get(0).error()).contains("second tenant");
+    }
+
+    @Test
+    void aHandoverWaitsBetweenTenants() {
+        List<Boolean> drained = new ArrayList<>();
+        node.cron(MINUTELY).wrapper = task -> {
+            task.run();
+            CompletableFuture<Void> drain = node.drain();
+            cluster.pass("5s");
+            drained.add(drain.isDone());
+            task.run();
+        };
+
+        cluster.elect(node);
+        cluster.pass("40s");
+
+        assertThat(drained).containsExactly(false);
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:01:00");
+        assertThat(node.drain()).isDone();
+    }
+
+    @Test
+    void aTimeThatTheSchedulerSkipsIsRecordedAndTheNextOneRuns() {
+        node.cron(MINUTELY).wrapper = task -> {};
+        cluster.elect(node);
+        cluster.pass("40s");
+
+        node.wrapper = Runnable::run;
+        cluster.pass("60s");
+
+        assertThat(outcomes()).containsExactly(Outcome.SKIPPED, Outcome.SUCCEEDED);
+        assertThat(cluster.starts()).containsExactly("00:02:00");
+    }
+
+    @Test
+    void aCallThatComesMuchLaterBelongsToItsRunAndCorrectsTheResult() {
+        List<Runnable> passedOn = new ArrayList<>();
+        node.cron(MINUTELY).wrapper = passedOn::add;
+        cluster.elect(node);
+        cluster.pass("100s");
+
+        passedOn.get(0).run();
+        node.work = () -> {
+            throw new IllegalStateException("late");
+        };
+        new FutureTask<>(passedOn.get(1), null).run();
+        cluster.pass("1s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:02:00");
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theFirstRunWithoutARecordHappensWhenThisNodeBecomesTheFirstLeader(int featureLevel) {
+        cluster.featureLevel = featureLevel;
+        node.fixedRate(Duration.ofSeconds(featureLevel == 1 ? 3600 : 9), Duration.ZERO);
+        cluster.pass("3s");
+
+        cluster.elect(node);
+        cluster.pass("3s");
+
+        assertThat(cluster.starts()).containsExactly("00:00:34");
+    }
+
+    @Test
+    void theFirstRunIsLeftToAnotherFirstLeader() {
+        node.fixedRate(Duration.ofSeconds(9), Duration.ZERO);
+        cluster.pass("2s");
+        cluster.elect(cluster.node());
+        cluster.pass("2s");
+
+        cluster.elect(node);
+        cluster.pass("3s");
+
+        assertThat(cluster.started).isEmpty();
+    }
+
+    /** The simulation has one thread, so a scheduler thread that waited for the claim would never return. */
+    @Test
+    void aClaimThatDoesNotCommitLeavesTheSchedulerToOtherTasks() {
+        node.cron(MINUTELY);
+        cluster.elect(node);
+        cluster.pass("25s");
+        node.faults = () -> Fault.STALLED;
+        cluster.pass("10s");
+        List<String> ordinary = new ArrayList<>();
+        node.submit(() -> ordinary.add("ran"));
+        cluster.pass("1s");
+        assertThat(ordinary).hasSize(1);
+        assertThat(cluster.started).isEmpty();
+
+        node.faults = () -> Fault.NONE;
+        node.commitStalled();
+        cluster.pass("1s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00");
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
+    }
+
+    private static void forThreeTenants(Runnable task) {
+        for (int tenant = 0; tenant < 3; tenant++) {
+            new FutureTask<>(task, null).run();
+        }
+    }
+
+    private List<Outcome> outcomes() {
+        return cluster.record().runs().stream().map(RunRecord::outcome).toList();
+    }
+}
