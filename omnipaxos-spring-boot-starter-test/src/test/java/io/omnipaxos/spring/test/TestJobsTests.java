@@ -44,7 +44,7 @@ import org.springframework.transaction.annotation.Transactional;
 @Timeout(60)
 class TestJobsTests {
 
-    private static final Instant DUE = Instant.parse("2030-01-01T02:00:00Z");
+    private static final Instant DUE = Instant.EPOCH;
 
     private static final List<Object> SEEN = new CopyOnWriteArrayList<>();
 
