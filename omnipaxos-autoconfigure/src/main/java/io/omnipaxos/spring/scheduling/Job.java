@@ -337,6 +337,11 @@ final class Job implements JobTimer.Owner {
         return runs.active();
     }
 
+    /** Returns whether this node has a run without a record. */
+    synchronized boolean cancelUnrecorded() {
+        return timeouts.cancelUnrecorded();
+    }
+
     /** Whether Spring still has a timer for this job. */
     synchronized boolean isScheduled() {
         return timers.stream().anyMatch(timer -> !timer.isCancelled());

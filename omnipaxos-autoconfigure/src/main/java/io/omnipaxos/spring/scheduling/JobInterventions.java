@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,21 +62,30 @@ final class JobInterventions {
         }
     }
 
-    /** Names the runs that it has seen, so that a request that arrives late cannot stop the next run. */
-    CompletableFuture<Void> cancel(String job) {
+    /**
+     * Names the runs that it has seen, so that a request that arrives late cannot stop the next run.
+     *
+     * @param cancelUnrecorded stops the runs of this node that have no record, and returns whether there are any
+     */
+    CompletableFuture<Void> cancel(String job, BooleanSupplier cancelUnrecorded) {
         return currentRecord(job, "Cancelling a run")
                 .thenCompose(record -> {
+                    boolean stoppedHere = cancelUnrecorded.getAsBoolean();
                     List<Turn> running = record.runs().stream()
                             .filter(RunRecord::isRunning)
                             .map(RunRecord::id)
                             .toList();
                     return running.isEmpty()
-                            ? CompletableFuture.completedFuture(false)
-                            : environment.append(job, new JobCommand.Cancel(running));
+                            ? CompletableFuture.completedFuture(stoppedHere)
+                            : environment
+                                    .append(job, new JobCommand.Cancel(running))
+                                    .thenApply(accepted -> accepted || stoppedHere);
                 })
                 .thenAccept(accepted -> {
                     if (!accepted) {
-                        throw new IllegalStateException("The job " + job + " has no recorded run in progress");
+                        throw new IllegalStateException(
+                                "The job " + job
+                                        + " has no run in progress. If its runs are not recorded, send the request to its leader");
                     }
                     LOGGER.info("The job {} was asked to cancel its run", job);
                 });

@@ -5,6 +5,7 @@ import io.omnipaxos.service.job.RunRecord.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,6 +54,16 @@ final class JobTimeouts {
                 stop(run, Outcome.TIMED_OUT, "has exceeded its timeout of " + options.timeout());
             }
         }
+    }
+
+    /** No record can carry a request for these runs. Returns whether there are any. */
+    boolean cancelUnrecorded() {
+        List<Run> unrecorded =
+                runs.active().stream().filter(run -> !run.isRecorded()).toList();
+        unrecorded.stream()
+                .filter(run -> !stopping.containsKey(run))
+                .forEach(run -> stop(run, Outcome.CANCELLED, "was cancelled by an operator"));
+        return !unrecorded.isEmpty();
     }
 
     private static boolean isCancelled(Run run, JobRecord record) {

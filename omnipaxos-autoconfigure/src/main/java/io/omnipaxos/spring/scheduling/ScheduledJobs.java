@@ -163,14 +163,18 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     }
 
     /**
-     * Asks the job's leader to stop the runs that are in progress, as a timeout does. The schedule continues.
+     * Asks the job's leader to stop the runs that are in progress, as a timeout does. The schedule continues. A run without a record can be
+     * cancelled only on its own node.
      *
      * @return completes when the request is committed; fails with {@link IllegalArgumentException} for an unknown job,
      *     {@link IllegalStateException} if no run is in progress or below feature level 3, or
      *     {@link io.omnipaxos.node.AppendException}
      */
     public CompletableFuture<Void> cancel(String name) {
-        return find(name).isEmpty() ? unknownJob() : new JobInterventions(environment).cancel(name);
+        Job own = jobs.get(name);
+        return find(name).isEmpty()
+                ? unknownJob()
+                : new JobInterventions(environment).cancel(name, () -> own != null && own.cancelUnrecorded());
     }
 
     private static CompletableFuture<Void> unknownJob() {

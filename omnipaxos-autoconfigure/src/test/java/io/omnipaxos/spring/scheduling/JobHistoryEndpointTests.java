@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,12 +104,29 @@ class JobHistoryEndpointTests {
                 .orElseThrow();
 
         assertThat(act("rerun-job", "tick", skipped.first()).getStatus()).isEqualTo(200);
-        JobDescription job =
-                awaitJob("tick", next -> !next.passedTimes().get(0).madeUp().isEmpty());
+        JobDescription job = awaitJob(
+                "tick",
+                next -> next.passedTimes().stream()
+                        .anyMatch(times -> !times.madeUp().isEmpty()));
 
         assertThat(skipped.outcome()).isEqualTo("SKIPPED");
-        assertThat(job.passedTimes().get(0).madeUp()).containsExactly(skipped.first());
+        assertThat(job.passedTimes())
+                .flatExtracting(PassedTimesDescription::madeUp)
+                .containsExactly(skipped.first());
         assertRefused(act("rerun-job", "tick", skipped.first()), 409, "has succeeded");
+    }
+
+    @Test
+    void aRunWithoutARecordIsCancelledOnItsNode() {
+        Jobs.HANG.set(true);
+        await().until(() -> Jobs.hung);
+
+        assertThat(act("cancel-job", "poll", null).getStatus()).isEqualTo(200);
+
+        assertThat(awaitJob("poll", job -> job.lastFailure() != null)
+                        .lastFailure()
+                        .outcome())
+                .isEqualTo("CANCELLED");
     }
 
     @Test
@@ -132,6 +151,18 @@ class JobHistoryEndpointTests {
     }
 
     static class Jobs {
+
+        static final AtomicBoolean HANG = new AtomicBoolean();
+        static volatile boolean hung;
+
+        @LeaderOnly(job = "poll")
+        @Scheduled(fixedDelay = 100)
+        void poll() throws InterruptedException {
+            if (HANG.getAndSet(false)) {
+                hung = true;
+                new CountDownLatch(1).await();
+            }
+        }
 
         @LeaderOnly(job = "export")
         @Scheduled(cron = RARELY)
