@@ -10,6 +10,8 @@ import io.omnipaxos.spring.test.TestJobs
 import io.omnipaxos.spring.test.TestLeadership
 import java.time.Duration
 import java.time.Instant
+import java.util.concurrent.atomic.AtomicInteger
+import kotlinx.coroutines.CancellationException
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
 import kotlinx.coroutines.channels.Channel
@@ -60,6 +62,18 @@ class SuspendingJobTests @Autowired constructor(
         assertThat(result.await().failure()).hasMessage("no data")
     }
 
+    @Test
+    fun `cancelling a run cancels its coroutine`(): Unit = runBlocking {
+        leadership.elect()
+        jobs.requestRun("report").join()
+        report.times.receive()
+
+        jobs.cancel("report").join()
+
+        await().atMost(Duration.ofSeconds(30)).until { !latestRun().isRunning && report.cancellations.get() == 1 }
+        assertThat(latestRun().outcome()).isEqualTo(Outcome.CANCELLED)
+    }
+
     private suspend fun recordOfRun(ending: () -> Unit): RunRecord {
         jobs.requestRun("report").join()
         val time = report.times.receive()
@@ -77,12 +91,18 @@ class SuspendingJobTests @Autowired constructor(
     class Report {
         val times = Channel<Instant?>()
         val endings = Channel<() -> Unit>()
+        val cancellations = AtomicInteger()
 
         @LeaderOnly(job = "report")
         @Scheduled(cron = "0 0 2 29 2 *")
         suspend fun write() {
-            times.send(withContext(Dispatchers.IO) { ScheduledRun.current().orElse(null)?.scheduledTime() })
-            endings.receive().invoke()
+            try {
+                times.send(withContext(Dispatchers.IO) { ScheduledRun.current().orElse(null)?.scheduledTime() })
+                endings.receive().invoke()
+            } catch (cancelled: CancellationException) {
+                cancellations.incrementAndGet()
+                throw cancelled
+            }
         }
     }
 
