@@ -164,6 +164,13 @@ public final class Coordinator implements SessionService {
         }
     }
 
+    /** Makes this node a preferred one for a name, in addition to the nodes of its {@link Placement}. */
+    public void prefer(String name) {
+        synchronized (monitor) {
+            names.prefer(name);
+        }
+    }
+
     /** Ends this node's tenure of a name as if its lease had run out, without waiting for running work. */
     public void revoke(String name, String reason) {
         synchronized (monitor) {

@@ -52,6 +52,7 @@ final class Names implements Leaderships {
     private final Map<String, NameUpdate> unsent = new LinkedHashMap<>();
     private final Set<String> eligible = new TreeSet<>();
     private final Set<String> withdrawn = new TreeSet<>();
+    private final Set<String> preferred = new TreeSet<>();
     private final Set<String> idle = new TreeSet<>();
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
 
@@ -262,7 +263,9 @@ final class Names implements Leaderships {
         if (isLastResort(name)) {
             return Candidacy.LAST_RESORT;
         }
-        return placement(name).preferredNodes().contains(pid()) ? Candidacy.PREFERRED : Candidacy.CANDIDATE;
+        boolean isPreferred =
+                preferred.contains(name) || placement(name).preferredNodes().contains(pid());
+        return isPreferred ? Candidacy.PREFERRED : Candidacy.CANDIDATE;
     }
 
     private Placement placement(String name) {
@@ -301,6 +304,12 @@ final class Names implements Leaderships {
         if (lastResort != aside) {
             lastResort = aside;
             allChanged();
+        }
+    }
+
+    void prefer(String name) {
+        if (preferred.add(name)) {
+            changed(name);
         }
     }
 

@@ -295,6 +295,17 @@ class NamedLeadershipsTest {
     }
 
     @Test
+    void aNameMovesToANodeThatStartsToPreferIt() {
+        cluster.start(List.of("jobs"));
+        long other = cluster.node(1).status().namesHeld() == 0 ? 1 : 2;
+
+        cluster.node(other).prefer("jobs");
+        simulation.run(timeouts(20));
+
+        assertThat(cluster.node(other).status().namesHeld()).isOne();
+    }
+
+    @Test
     void thousandNamesAreBatchedAndCostNoIdleTraffic() {
         CoordinatedCluster one = new CoordinatedCluster(1).start(numbered(1));
         cluster.start(numbered(1000));

@@ -37,8 +37,7 @@ final class CronTimes {
         this.expression = CronExpression.parse(expression);
         this.text = expression.strip().replaceAll("\\s+", " ");
         this.zone = zone;
-        String zoneName = zone.normalized().getId();
-        this.key = "cron " + text + " (" + (zoneName.equals("Z") ? "UTC" : zoneName) + ")";
+        this.key = "cron " + text + " (" + zoneName() + ")";
     }
 
     /** Returns null if the key is not that of a cron schedule, or if this JVM does not know its syntax or its zone. */
@@ -54,6 +53,15 @@ final class CronTimes {
     /** Identifies the schedule in a record, and so is part of the stored format. */
     String key() {
         return key;
+    }
+
+    ZoneId zone() {
+        return zone;
+    }
+
+    String zoneName() {
+        String id = zone.normalized().getId();
+        return id.equals("Z") ? "UTC" : id;
     }
 
     boolean differsOnlyInZone(CronTimes other) {

@@ -73,11 +73,22 @@ final class FormerSchedules {
                 .anyMatch(own -> own instanceof CronSchedule && job.schedule(own.key()) == null)) {
             replaced.addAll(keys);
         }
-        return of(job).stream()
-                .filter(former -> !isSettled(former, job))
-                .map(Other::record)
-                .map(record -> new Declared(record.key(), true, record.cursor(), false))
-                .toList();
+        List<Declared> kept = new ArrayList<>();
+        for (Other former : of(job)) {
+            String key = former.record().key();
+            if (!isSettled(former, job)) {
+                kept.add(new Declared(key, true, former.record().cursor(), false));
+            }
+            if (former.until() == Schedule.NEVER) {
+                kept.add(new Declared(offMarker(key), false, 0, false));
+            }
+        }
+        return kept;
+    }
+
+    /** The key of an entry without times, which tells the other nodes that the leader has switched a schedule off. */
+    static String offMarker(String key) {
+        return key + " is off";
     }
 
     /** Whether the record has a schedule that the next adoption drops. */

@@ -31,6 +31,7 @@ final class Job implements JobTimer.Owner {
     private final JobWriter writer;
     private final JobJournal journal;
     private final JobRuns runs;
+    private final OtherLeaders otherLeaders;
     private final JobPlanner planner;
     private final JobAdoption adoption;
     private final JobTimeouts timeouts;
@@ -55,7 +56,8 @@ final class Job implements JobTimer.Owner {
         this.writer = new JobWriter(options.name(), this, this::written, pace, environment);
         this.journal = new JobJournal(options.name(), options.rerunInterrupted(), environment.events());
         this.runs = new JobRuns(writer, journal, options.rerunInterrupted());
-        this.planner = new JobPlanner(options, environment, tenure, writer, journal, runs, timers);
+        this.otherLeaders = new OtherLeaders(options, leadership, environment, timers);
+        this.planner = new JobPlanner(options, environment, tenure, writer, journal, runs, otherLeaders, timers);
         this.adoption =
                 new JobAdoption(options, environment, liveTokens, tenure, writer, journal, runs, planner, timers);
         this.timeouts = new JobTimeouts(options, environment, tenure, runs);
@@ -71,7 +73,7 @@ final class Job implements JobTimer.Owner {
     }
 
     synchronized JobTimer add(JobTask task) {
-        JobTimer timer = new JobTimer(this, task, environment.executor());
+        JobTimer timer = new JobTimer(this, planner.distinct(task), environment.executor());
         timers.add(timer);
         adoption.timersChanged();
         tenure.beginGap();
@@ -82,9 +84,14 @@ final class Job implements JobTimer.Owner {
         planner.former().setSwitchedOff(switchedOff);
     }
 
+    synchronized void onNameNeeded(Runnable request) {
+        otherLeaders.onNameNeeded(request);
+    }
+
     /** Returns whether a due run waits for a scheduler thread, see {@link #claimAhead}. */
     synchronized boolean tick() {
         observe();
+        otherLeaders.observe(record(), tenure.now());
         progress();
         return timers.stream().anyMatch(JobTimer::canClaimAhead);
     }

@@ -35,7 +35,7 @@ final class JobPlanner {
     private final JobRuns runs;
     private final List<JobTimer> timers;
     private final FormerSchedules former;
-    private long lackedUntil = Schedule.LONG_AGO;
+    private final OtherLeaders otherLeaders;
 
     JobPlanner(
             JobOptions options,
@@ -44,6 +44,7 @@ final class JobPlanner {
             JobWriter writer,
             JobJournal journal,
             JobRuns runs,
+            OtherLeaders otherLeaders,
             List<JobTimer> timers) {
         this.options = options;
         this.environment = environment;
@@ -51,6 +52,7 @@ final class JobPlanner {
         this.writer = writer;
         this.journal = journal;
         this.runs = runs;
+        this.otherLeaders = otherLeaders;
         this.timers = timers;
         this.former = new FormerSchedules(
                 timers,
@@ -61,6 +63,15 @@ final class JobPlanner {
 
     FormerSchedules former() {
         return former;
+    }
+
+    /** Gives a new task a schedule that the record can tell from the job's other ones. */
+    JobTask distinct(JobTask task) {
+        List<Schedule> earlier = timers.stream()
+                .filter(timer -> !timer.isCancelled())
+                .map(JobTimer::schedule)
+                .toList();
+        return task.schedule() instanceof PeriodicSchedule periodic ? task.with(periodic.distinctFrom(earlier)) : task;
     }
 
     /** Whether the job has a timer, or is switched off on purpose. */
@@ -78,9 +89,6 @@ final class JobPlanner {
 
     /** Moves a cursor past times that will not run. Returns whether a command was written. */
     boolean adjust(JobRecord record) {
-        if (!hasJob()) {
-            leaderLacksJob();
-        }
         if (record.turn().token() != tenure.token()) {
             return false;
         }
@@ -138,11 +146,6 @@ final class JobPlanner {
         return new SharedTimes(record, others);
     }
 
-    /** Notes that the job has a leader, possibly this node, that lacks it. */
-    void leaderLacksJob() {
-        lackedUntil = tenure.now();
-    }
-
     /**
      * For the time before this node started, the runs of other jobs show that the cluster had a leader. They say nothing about the
      * holder of a name.
@@ -155,7 +158,7 @@ final class JobPlanner {
                 .flatMap(other -> other.runs().stream())
                 .filter(run -> run.claim().startedAt() < before)
                 .mapToLong(run -> run.claim().startedAt() - WITNESS_MARGIN_MILLIS)
-                .reduce(lackedUntil, Math::max);
+                .reduce(otherLeaders.lackedUntil(), Math::max);
     }
 
     /** What this timer could start now, without its turn. Reruns and requested runs wait until the job is idle. */

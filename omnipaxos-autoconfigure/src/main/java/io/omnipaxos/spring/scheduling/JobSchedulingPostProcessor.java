@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OmniPaxosStartupException;
@@ -151,9 +152,16 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         }
         // A mock has no clock.
         Clock clock = Objects.requireNonNullElseGet(scheduler.getClock(), Clock::systemDefaultZone);
-        Objects.requireNonNull(beanFactory)
-                .getBeanProvider(ScheduledJobs.class)
-                .ifAvailable(jobs -> switches.forEach((options, off) -> jobs.setSwitchedOff(options, off, clock)));
+        BeanFactory beans = Objects.requireNonNull(beanFactory);
+        beans.getBeanProvider(ScheduledJobs.class)
+                .ifAvailable(jobs -> switches.forEach((options, off) -> {
+                    jobs.setSwitchedOff(options, off, clock);
+                    if (!options.leadership().isEmpty()) {
+                        beans.getBeanProvider(Coordinator.class)
+                                .ifAvailable(names ->
+                                        jobs.onNameNeeded(options.name(), () -> names.prefer(options.leadership())));
+                    }
+                }));
     }
 
     @Override

@@ -28,6 +28,10 @@ record JobTask(
         boolean overlaps,
         boolean atStartup) {
 
+    JobTask with(Schedule other) {
+        return new JobTask(other, method, runnable, asynchronous, scheduler, threads, clock, overlaps, atStartup);
+    }
+
     /** The qualifier that selects the scheduler. */
     @Nullable
     String qualifier() {

@@ -8,21 +8,34 @@ import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A fixed rate or a fixed delay, which continues from the cluster's last run.
  *
  * @param fixedDelay whether the period counts from the end of a run instead of its start
+ * @param staggered whether the job has an earlier schedule that differs only in its initial delay
  */
-record PeriodicSchedule(boolean fixedDelay, Duration period, Duration initialDelay) implements Schedule {
+record PeriodicSchedule(boolean fixedDelay, Duration period, Duration initialDelay, boolean staggered)
+        implements Schedule {
 
     /** A failover costs a shorter period little, and a record would cost it two writes per run. */
     private static final Duration MIN_RECORDED = Duration.ofSeconds(10);
 
+    PeriodicSchedule(boolean fixedDelay, Duration period, Duration initialDelay) {
+        this(fixedDelay, period, initialDelay, false);
+    }
+
+    /** Returns this schedule with a key that none of the job's earlier ones has, unless one of them is equal to it. */
+    PeriodicSchedule distinctFrom(List<Schedule> earlier) {
+        boolean isTaken = earlier.stream().anyMatch(other -> other.key().equals(key()) && !other.equals(this));
+        return new PeriodicSchedule(fixedDelay, period, initialDelay, isTaken);
+    }
+
     @Override
     public String key() {
-        return (fixedDelay ? "fixedDelay " : "fixedRate ") + period;
+        return (fixedDelay ? "fixedDelay " : "fixedRate ") + period + (staggered ? " after " + initialDelay : "");
     }
 
     @Override
@@ -34,7 +47,7 @@ record PeriodicSchedule(boolean fixedDelay, Duration period, Duration initialDel
     @Override
     public Declared declare(JobRecord job, Origin origin, Situation situation) {
         long lastRun = origin.lastUnrecorded();
-        if (!origin.coldStart()) {
+        if (!origin.coldStart() && !staggered) {
             for (RunRecord run : job.runs()) {
                 lastRun = run.claim().isScheduled()
                         ? Math.max(lastRun, run.claim().startedAt())

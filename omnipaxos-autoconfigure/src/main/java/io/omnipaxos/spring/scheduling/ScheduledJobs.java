@@ -221,6 +221,14 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         }
     }
 
+    /** Registers what to do if the holder of a job's name leaves the job out. */
+    void onNameNeeded(String name, Runnable request) {
+        Job job = jobs.get(name);
+        if (job != null) {
+            job.onNameNeeded(request);
+        }
+    }
+
     private Job declare(JobOptions options, Clock jobClock) {
         if (jobs.isEmpty()) {
             clock = jobClock;

@@ -13,20 +13,26 @@ import io.omnipaxos.spring.scheduling.SimulatedCluster.Started;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Which times start in which order, and how the others are accounted for, in virtual time. */
+@ExtendWith(OutputCaptureExtension.class)
 class JobTimingTests {
 
     private static final String MINUTELY = "0 * * * * *";
@@ -206,7 +212,94 @@ class JobTimingTests {
         assertThat(cluster.appends).isZero();
     }
 
+    @Test
+    void aNodeWithANamedJobCanRestartBesideOneThatHasSwitchedItOff() {
+        cluster.assignName(cluster.node().named().cron(MINUTELY));
+        cluster.pass("1s");
+        cluster.crash(cluster.holder);
+        cluster.assignName(cluster.node().named().switchedOff());
+        cluster.pass("2m");
+
+        cluster.assignName(cluster.node().named().cron(MINUTELY));
+        cluster.pass("1s");
+
+        assertThat(passed()).containsExactly("DISABLED 1 00:01:00-00:01:00");
+        assertThat(cluster.times()).containsExactly("00:02:00");
+    }
+
+    // Nodes that disagree
+
+    @Test
+    void aLastingDisagreementOnASwitchIsReported(CapturedOutput output) {
+        start(node -> node.cron(MINUTELY));
+        cluster.crash(first);
+        cluster.elect(cluster.node().switchedOff());
+        cluster.pass("9m");
+        assertThat(output).doesNotContain("is switched off on its leader");
+
+        cluster.pass("5m");
+
+        assertThat(output).containsOnlyOnce("is switched off on its leader");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"has, 0", "lacks, 1", "off, 1"})
+    void aNodeAsksForTheNameIfItsHolderLeavesOutAJob(String holder, int expected) {
+        AtomicInteger requests = new AtomicInteger();
+        first = cluster.node().named().cron(HOURLY);
+        first.jobs.onNameNeeded(JOB, requests::incrementAndGet);
+        cluster.assignName(first);
+        cluster.pass("1s");
+        second = cluster.node().named();
+
+        cluster.assignName(
+                holder.equals("has") ? second.cron(HOURLY) : holder.equals("off") ? second.switchedOff() : second);
+        cluster.pass("5m");
+
+        assertThat(requests).hasValue(expected);
+    }
+
+    @Test
+    void aNodeWhoseDefaultZoneDiffersFromItsLeadersWarns(CapturedOutput output) {
+        start(node -> node.cron(HOURLY));
+        cluster.node().cron(HOURLY, ZoneId.of("Asia/Tokyo"));
+        cluster.pass("5s");
+        assertThat(output).doesNotContain("uses the time zone");
+
+        cluster.elect(cluster.node().cron(HOURLY, ZoneId.of("Europe/Berlin")));
+        cluster.crash(first);
+        cluster.pass("5s");
+
+        assertThat(output)
+                .containsOnlyOnce("uses the time zone UTC on this node, but Europe/Berlin on its last leader");
+    }
+
+    @Test
+    void twoRatesThatDifferOnlyInTheirInitialDelayBothRun() {
+        Duration period = Duration.ofMinutes(10);
+        start(node -> node.fixedRate(period, Duration.ofMinutes(1)).fixedRate(period, Duration.ofMinutes(4)));
+        cluster.pass("5m");
+
+        failOver("5s");
+        cluster.pass("10m");
+
+        assertThat(cluster.starts()).containsExactly("00:01:30", "00:04:30", "00:11:30", "00:14:30");
+    }
+
     // Reasons
+
+    @Test
+    void aFollowerSeesThatItsLeaderLacksTheJob() {
+        start(node -> node.cron(HOURLY));
+        cluster.elect(cluster.node());
+        cluster.pass("90m");
+        cluster.loseLeader();
+
+        failOver("1h");
+        cluster.pass("1s");
+
+        assertThat(passed()).containsExactly("NOT_DECLARED 1 01:00:00-01:00:00", "NO_LEADER 1 02:00:00-02:00:00");
+    }
 
     @Test
     void eachTimeThatDoesNotRunHasItsReason() {
