@@ -48,6 +48,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final Supplier<Fencing> fencing;
     private final Supplier<Timers> timers;
     private final SkipWarnings warnings = new SkipWarnings();
+    private final UnrecordedTimers unrecordedTimers = new UnrecordedTimers();
 
     /** For the first leader. */
     private final Set<Timed> waiting = ConcurrentHashMap.newKeySet();
@@ -229,6 +230,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         GuardedMethods guarded = rules.of(invocation);
         // The leader has the same timer, so its call is skipped whatever other callers get.
         boolean byTimer = guarded.isScheduled(invocation.getMethod()) && TimerCalls.includes(invocation);
+        if (!byTimer) {
+            unrecordedTimers.refused(method);
+        }
         if (byTimer || guarded.otherwise(invocation.getMethod(), invocation.getArguments()) == Otherwise.SKIP) {
             calls.get().add(Outcome.SKIPPED);
             if (stale && !byTimer) {
