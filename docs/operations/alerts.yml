@@ -145,20 +145,41 @@ groups:
           summary: Leader-only work on {{ $labels.instance }} did not end in time
           description: It was interrupted; only the fencing token protects what it still writes. The log names it.
 
+      # The first term is what only the job's leader can know. The others need all nodes with the job to agree, so that neither a node
+      # with a stale record nor a rolling update that adds the job raises the alert. The last term has no reason label.
       - alert: OmniPaxosJobOverdue
-        expr: min by (job, name) (omnipaxos_job_overdue_seconds) > 300
+        expr: >-
+          max by (job, name, reason)
+          (omnipaxos_job_problem_seconds{reason=~"scheduler_busy|scheduler_rejects|async_queued|write_failed"}) > 180
+          or on (job, name) (
+          max by (job, name, reason) (omnipaxos_job_problem_seconds{reason=~"no_leader|not_declared|not_started"}) > 0
+          and on (job, name) min by (job, name) (omnipaxos_job_overdue_seconds) > 180)
+          or on (job, name) min by (job, name) (omnipaxos_job_overdue_seconds) > 180
         labels:
           severity: warning
         annotations:
           summary: The job {{ $labels.name }} is overdue by {{ $value | humanizeDuration }}
-          description: There is no leader, the leader lacks this job, or other jobs occupy its scheduler threads.
+          description: The log and the health details of the nodes with this job name the cause and the fix.
 
-      # A new leader counts missed times before its first scrape, so the second term looks for a series that begins above 0.
+      # A slow run and a hung one look the same. Exclude the jobs whose runs may outlast their period by this much: name!="…".
+      - alert: OmniPaxosJobStillRunning
+        expr: >-
+          max by (job, name) (omnipaxos_job_problem_seconds{reason="still_running"}) > 180
+          unless on (job, name) omnipaxos_job_problem_seconds{reason=~"async_queued|write_failed"} > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: A run of the job {{ $labels.name }} has delayed the next one by {{ $value | humanizeDuration }}
+          description: If it hangs, the endpoint action cancel-job ends it. The attribute timeout of @LeaderOnly does so automatically.
+
+      # A new leader counts missed times before its first scrape, so the second term looks for a series that begins above 0. The third
+      # comes from the record, and covers a leader that was never scraped.
       - alert: OmniPaxosJobMissed
         expr: >-
           increase(omnipaxos_job_runs_total{outcome="missed"}[1h]) > 0
           or (omnipaxos_job_runs_total{outcome="missed"} > 0
           unless omnipaxos_job_runs_total{outcome="missed"} offset 1h)
+          or on (job, name) max by (job, name) (omnipaxos_job_problem_seconds{reason="missed"}) > 0
         labels:
           severity: warning
         annotations:
@@ -167,12 +188,34 @@ groups:
 
       - alert: OmniPaxosJobFailing
         expr: max by (job, name) (omnipaxos_job_failures) > 0
-        for: 10m
+        for: 3m
         labels:
           severity: warning
         annotations:
           summary: The job {{ $labels.name }} has not succeeded since its last failure
-          description: Its last run failed or was interrupted. The endpoint shows the exception under jobs.
+          description: Its last run failed, timed out or was interrupted. The endpoint shows the exception under jobs.
+
+      # Reports a single failure of a frequent job, which has succeeded again before OmniPaxosJobFailing fires.
+      - alert: OmniPaxosJobRunFailed
+        expr: >-
+          sum by (job, name, outcome) (
+          increase(omnipaxos_job_runs_total{outcome=~"failed|timed_out|interrupted"}[15m]) > 0
+          or (omnipaxos_job_runs_total{outcome=~"failed|timed_out|interrupted"} > 0
+          unless omnipaxos_job_runs_total{outcome=~"failed|timed_out|interrupted"} offset 15m))
+        labels:
+          severity: warning
+        annotations:
+          summary: A run of the job {{ $labels.name }} ended as {{ $labels.outcome }}
+          description: The history of the job in the endpoint has its time, host and error.
+
+      - alert: OmniPaxosJobSkipped
+        expr: max by (job, name) (omnipaxos_job_problem_seconds{reason="skipped"}) > 0
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: Other advice skips the method of the job {{ $labels.name }}
+          description: If the method is @Exclusive, the endpoint shows who holds its lock.
 
       # Adjust the limit to your longest job.
       - alert: OmniPaxosJobHung

@@ -8,7 +8,7 @@ tests:
       - {series: 'omnipaxos_job_overdue_seconds{job="app",instance="app-1",name="bill"}', values: '0+60x10 0x5'}
       - {series: 'omnipaxos_job_overdue_seconds{job="app",instance="app-2",name="bill"}', values: '0+60x10 0x5'}
     alert_rule_test:
-      - {eval_time: 4m, alertname: OmniPaxosJobOverdue, exp_alerts: []}
+      - {eval_time: 3m, alertname: OmniPaxosJobOverdue, exp_alerts: []}
       - {eval_time: 12m, alertname: OmniPaxosJobOverdue, exp_alerts: []}
       - eval_time: 6m
         alertname: OmniPaxosJobOverdue
@@ -16,7 +16,7 @@ tests:
           - exp_labels: {job: app, name: bill, severity: warning}
             exp_annotations:
               summary: The job bill is overdue by 6m 0s
-              description: There is no leader, the leader lacks this job, or other jobs occupy its scheduler threads.
+              description: The log and the health details of the nodes with this job name the cause and the fix.
   - name: Only a node with a stale record sees the job as overdue
     interval: 1m
     input_series:
@@ -59,9 +59,9 @@ tests:
       - {series: 'omnipaxos_job_failures{job="app",instance="app-1",name="bill"}', values: '1x5 0x10 1x15 0x5'}
       - {series: 'omnipaxos_job_failures{job="app",instance="app-2",name="bill"}', values: '1x5 0x10 1x15 0x5'}
     alert_rule_test:
-      - {eval_time: 4m, alertname: OmniPaxosJobFailing, exp_alerts: []}
+      - {eval_time: 2m, alertname: OmniPaxosJobFailing, exp_alerts: []}
       - {eval_time: 12m, alertname: OmniPaxosJobFailing, exp_alerts: []}
-      - {eval_time: 25m, alertname: OmniPaxosJobFailing, exp_alerts: []}
+      - {eval_time: 19m, alertname: OmniPaxosJobFailing, exp_alerts: []}
       - {eval_time: 35m, alertname: OmniPaxosJobFailing, exp_alerts: []}
       - eval_time: 29m
         alertname: OmniPaxosJobFailing
@@ -69,7 +69,7 @@ tests:
           - exp_labels: {job: app, name: bill, severity: warning}
             exp_annotations:
               summary: The job bill has not succeeded since its last failure
-              description: Its last run failed or was interrupted. The endpoint shows the exception under jobs.
+              description: Its last run failed, timed out or was interrupted. The endpoint shows the exception under jobs.
   - name: A run lasts for more than an hour
     interval: 1m
     input_series:

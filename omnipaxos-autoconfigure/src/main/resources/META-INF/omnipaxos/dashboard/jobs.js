@@ -11,6 +11,7 @@ function stateOf(job) {
     job.paused && 'paused',
     job.runRequested && 'run requested',
     millis(job.overdue) > OVERDUE_MILLIS && `overdue by ${span(millis(job.overdue))}`,
+    job.problem && job.problem.reason.toLowerCase().replace('_', ' '),
     !job.declared && 'not declared on this node',
   ];
   return states.filter(Boolean).join(', ') || 'idle';

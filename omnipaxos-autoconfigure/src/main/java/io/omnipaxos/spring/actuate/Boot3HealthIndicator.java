@@ -3,6 +3,7 @@ package io.omnipaxos.spring.actuate;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +41,22 @@ public abstract class Boot3HealthIndicator implements FactoryBean<Object> {
             boolean singleNodeConfirmed,
             @Nullable Coordinator coordinator,
             @Nullable LeaderLifecycles lifecycles) {
+        this(node, leaderlessAfter, singleNodeConfirmed, coordinator, lifecycles, null);
+    }
+
+    /** Creates the same indicator with the jobs that do not run. */
+    protected Boot3HealthIndicator(
+            RestartableNode node,
+            Duration leaderlessAfter,
+            boolean singleNodeConfirmed,
+            @Nullable Coordinator coordinator,
+            @Nullable LeaderLifecycles lifecycles,
+            @Nullable ScheduledJobs jobs) {
         Consumer<HealthReport> ofLeader = new LeaderHealth(
                 node::status, node::joining, node::failure, leaderlessAfter, singleNodeConfirmed)::check;
         check = ofLeader.andThen(new CoordinationHealth(coordinator)::check)
-                .andThen(new ComponentHealth(lifecycles == null ? List::of : lifecycles::problems)::check);
+                .andThen(new ComponentHealth(lifecycles == null ? List::of : lifecycles::problems)::check)
+                .andThen(new JobHealth(jobs)::check);
     }
 
     /** Creates the counterpart of {@link OmniPaxosSyncHealthIndicator}. */

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.actuate;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A scheduled job as the endpoint shows it; see {@link JobStatus}. Times and durations are in ISO 8601.
  *
- * @param overdue for how long a due run has not started
+ * @param overdue the age of the oldest due time that has not run
  * @param history the latest runs and the latest failures, newest first; null in the list of all jobs
  * @param lastFailure the latest run that has failed, timed out, or was cancelled or interrupted
  * @param passedTimes the latest missed and skipped times, newest first; null in the list of all jobs
  * @param requestedReruns the scheduled times whose rerun has not started yet; null in the list of all jobs
+ * @param problem why the job does not run, or null
  */
 @Description
 public record JobDescription(
@@ -37,7 +39,8 @@ public record JobDescription(
         @Nullable List<RunDescription> history,
         @Nullable RunDescription lastFailure,
         @Nullable List<PassedTimesDescription> passedTimes,
-        @Nullable List<String> requestedReruns) {
+        @Nullable List<String> requestedReruns,
+        @Nullable ProblemDescription problem) {
 
     /** Takes the components of release 0.3.0. */
     public JobDescription(
@@ -68,6 +71,7 @@ public record JobDescription(
                 overdue,
                 totals,
                 history,
+                null,
                 null,
                 null,
                 null);
@@ -156,6 +160,10 @@ public record JobDescription(
         }
     }
 
+    /** See {@link JobProblem}. */
+    @Description
+    public record ProblemDescription(String reason, String since, String message) {}
+
     /** See {@link JobRecord.Totals}. */
     @Description
     public record TotalsDescription(long started, long interrupted, long missed, long skipped) {}
@@ -183,6 +191,7 @@ public record JobDescription(
             @Nullable List<PassedTimesDescription> passedTimes,
             @Nullable List<String> requestedReruns) {
         RunRecord last = job.lastRun();
+        JobProblem problem = job.problem();
         JobRecord.Totals totals = job.totals();
         return new JobDescription(
                 job.name(),
@@ -204,7 +213,11 @@ public record JobDescription(
                         .map(RunDescription::of)
                         .orElse(null),
                 passedTimes,
-                requestedReruns);
+                requestedReruns,
+                problem == null
+                        ? null
+                        : new ProblemDescription(
+                                problem.reason().name(), problem.since().toString(), problem.message()));
     }
 
     private static String time(long millis) {

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.actuate;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ public final class OmniPaxosHealthIndicator extends AbstractHealthIndicator {
     private final LeaderHealth health;
     private final CoordinationHealth coordination;
     private final ComponentHealth components;
+    private final JobHealth jobs;
 
     /**
      * Makes the indicator.
@@ -72,7 +74,21 @@ public final class OmniPaxosHealthIndicator extends AbstractHealthIndicator {
             boolean singleNodeConfirmed,
             @Nullable Coordinator coordinator,
             @Nullable LeaderLifecycles lifecycles) {
+        this(status, joining, notStarted, leaderlessAfter, singleNodeConfirmed, coordinator, lifecycles, null);
+    }
+
+    /** Creates an indicator whose details also report the jobs that do not run. */
+    public OmniPaxosHealthIndicator(
+            Supplier<Optional<NodeStatus>> status,
+            Supplier<Optional<String>> joining,
+            Supplier<Optional<String>> notStarted,
+            Duration leaderlessAfter,
+            boolean singleNodeConfirmed,
+            @Nullable Coordinator coordinator,
+            @Nullable LeaderLifecycles lifecycles,
+            @Nullable ScheduledJobs jobs) {
         super("The health check of the node failed");
+        this.jobs = new JobHealth(jobs);
         this.components = new ComponentHealth(lifecycles == null ? List::of : lifecycles::problems);
         this.coordination = new CoordinationHealth(coordinator);
         this.health = new LeaderHealth(status, joining, notStarted, leaderlessAfter, singleNodeConfirmed);
@@ -84,6 +100,7 @@ public final class OmniPaxosHealthIndicator extends AbstractHealthIndicator {
         health.check(report);
         coordination.check(report);
         components.check(report);
+        jobs.check(report);
         builder.status(report.status()).withDetails(report.details());
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 
@@ -31,6 +32,11 @@ class JobConfiguration {
     @Bean
     static JobSchedulingInstaller omniPaxosJobSchedulingInstaller() {
         return new JobSchedulingInstaller();
+    }
+
+    @Bean
+    static UnscheduledJobsCheck omniPaxosUnscheduledJobsCheck(ConfigurableApplicationContext context) {
+        return new UnscheduledJobsCheck(context);
     }
 
     /** By default runs are recorded only with the node's leadership: a test that elects its node expects no job to start. */

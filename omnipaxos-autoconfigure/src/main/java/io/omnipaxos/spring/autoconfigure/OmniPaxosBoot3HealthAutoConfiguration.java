@@ -4,6 +4,7 @@ import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.spring.actuate.Boot3HealthIndicator;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -81,13 +82,15 @@ public final class OmniPaxosBoot3HealthAutoConfiguration {
                 RestartableNode node,
                 DerivedSettings settings,
                 ObjectProvider<Coordinator> coordinator,
-                ObjectProvider<LeaderLifecycles> lifecycles) {
+                ObjectProvider<LeaderLifecycles> lifecycles,
+                ObjectProvider<ScheduledJobs> jobs) {
             super(
                     node,
                     settings.leaderlessAfter(),
                     settings.mode().expectsSingleMember(),
                     coordinator.getIfAvailable(),
-                    lifecycles.getIfAvailable());
+                    lifecycles.getIfAvailable(),
+                    jobs.getIfAvailable());
         }
     }
 

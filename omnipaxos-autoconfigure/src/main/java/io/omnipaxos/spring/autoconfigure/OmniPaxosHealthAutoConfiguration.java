@@ -5,6 +5,7 @@ import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.spring.actuate.OmniPaxosSyncHealthIndicator;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -30,7 +31,8 @@ public final class OmniPaxosHealthAutoConfiguration {
             RestartableNode omniPaxosNode,
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<Coordinator> omniPaxosCoordinator,
-            ObjectProvider<LeaderLifecycles> omniPaxosLeaderLifecycles) {
+            ObjectProvider<LeaderLifecycles> omniPaxosLeaderLifecycles,
+            ObjectProvider<ScheduledJobs> omniPaxosScheduledJobs) {
         return new OmniPaxosHealthIndicator(
                 omniPaxosNode::status,
                 omniPaxosNode::joining,
@@ -38,7 +40,8 @@ public final class OmniPaxosHealthAutoConfiguration {
                 omniPaxosDerivedSettings.leaderlessAfter(),
                 omniPaxosDerivedSettings.mode().expectsSingleMember(),
                 omniPaxosCoordinator.getIfAvailable(),
-                omniPaxosLeaderLifecycles.getIfAvailable());
+                omniPaxosLeaderLifecycles.getIfAvailable(),
+                omniPaxosScheduledJobs.getIfAvailable());
     }
 
     /** Opt-in, because it also makes the overall health fail while the node catches up. */

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.List;
@@ -37,8 +38,8 @@ public final class JobMeters implements AutoCloseable {
                 job,
                 "overdue",
                 "seconds",
-                "For how long a due run has not started",
-                status -> status.overdue().toMillis() / 1e3);
+                "The age of the oldest due time that has not run",
+                status -> status.declared() ? status.overdue().toMillis() / 1e3 : Double.NaN);
         gauge(
                 job,
                 "running",
@@ -49,19 +50,41 @@ public final class JobMeters implements AutoCloseable {
                 job,
                 "failures",
                 null,
-                "Failed or interrupted runs since the last success",
+                "Failed, timed-out or interrupted runs since the last success",
                 JobStatus::consecutiveFailures);
         gauge(job, "paused", null, "1 while an operator has paused the job", status -> status.paused() ? 1 : 0);
+        for (JobProblem.Reason reason : JobProblem.Reason.values()) {
+            gauge(
+                    job,
+                    "problem",
+                    "seconds",
+                    "For how long the job has not run for this reason",
+                    status -> seconds(status.problem(), reason),
+                    "reason",
+                    reason.name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    private static double seconds(@Nullable JobProblem problem, JobProblem.Reason reason) {
+        return problem != null && problem.reason() == reason
+                ? problem.duration().toMillis() / 1e3
+                : 0;
     }
 
     private void gauge(
-            String job, String name, @Nullable String unit, String description, ToDoubleFunction<JobStatus> value) {
+            String job,
+            String name,
+            @Nullable String unit,
+            String description,
+            ToDoubleFunction<JobStatus> value,
+            String... tags) {
         meters.add(Gauge.builder(
                         "omnipaxos.job." + name,
                         jobs,
                         all -> all.find(job).map(value::applyAsDouble).orElse(Double.NaN))
                 .description(description)
                 .baseUnit(unit)
+                .tags(tags)
                 .tag("name", job)
                 .register(registry));
     }

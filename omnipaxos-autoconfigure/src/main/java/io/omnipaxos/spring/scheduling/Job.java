@@ -61,7 +61,12 @@ final class Job implements JobTimer.Owner {
         this.adoption =
                 new JobAdoption(options, environment, liveTokens, tenure, writer, journal, runs, planner, timers);
         this.timeouts = new JobTimeouts(options, environment, tenure, runs);
-        this.report = new JobReport(options, tenure, runs, planner);
+        this.report = new JobReport(
+                options,
+                tenure,
+                runs,
+                planner,
+                new OverdueRule(options, leadership, environment, tenure, writer, runs));
     }
 
     String name() {
@@ -349,9 +354,17 @@ final class Job implements JobTimer.Owner {
         return timeouts.cancelUnrecorded();
     }
 
-    /** Whether Spring still has a timer for this job. */
+    /** Whether Spring still has a timer for this job, or has lost it with its scheduler. */
     synchronized boolean isScheduled() {
-        return timers.stream().anyMatch(timer -> !timer.isCancelled());
+        return report.isReported() || timers.stream().anyMatch(timer -> !timer.isCancelled());
+    }
+
+    synchronized OverdueRule.@Nullable Delay delay() {
+        return report.delay(record(), timers, clock.millis());
+    }
+
+    JobReport report() {
+        return report;
     }
 
     synchronized JobStatus status() {

@@ -92,9 +92,10 @@ final class JobAdoption {
         timersChanged = true;
     }
 
-    /** A job with a name has a record even without recorded runs, so that the cluster's leader learns the name's token. */
+    /** A record without runs shows followers that the leader has the job, and the cluster's leader the token of a name. */
     boolean needsRecord(JobRecord record) {
-        return !record.isEmpty()
+        return environment.adoptsAllJobs()
+                || !record.isEmpty()
                 || !options.leadership().isEmpty()
                 || timers.stream().anyMatch(planner::isRecorded);
     }

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.apply.Services;
 import io.omnipaxos.node.ServiceLog;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobRecord;
@@ -42,6 +43,11 @@ record JobEnvironment(
     /** Whether the cluster's feature level has run records. Appending below it would raise the level and end rollbacks. */
     boolean hasRecords() {
         return log.featureLevel() >= records.featureLevel();
+    }
+
+    /** Whether a leader also adopts jobs without recorded runs, so that other nodes see that it has them. Release 0.3.0 does not. */
+    boolean adoptsAllJobs() {
+        return log.featureLevel() >= Services.OPERATIONS_LEVEL;
     }
 
     /** A new cluster commits its feature level just after its first election. Jobs allow a second for that, once. */

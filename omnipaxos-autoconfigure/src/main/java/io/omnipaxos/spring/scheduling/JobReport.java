@@ -1,11 +1,16 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.ScheduleRecord;
+import io.omnipaxos.spring.scheduling.JobProblem.Reason;
+import io.omnipaxos.spring.scheduling.OverdueRule.Delay;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Describes a job for operators. Guarded by the job. */
 final class JobReport {
@@ -14,33 +19,103 @@ final class JobReport {
     private final JobLeadership tenure;
     private final JobRuns runs;
     private final JobPlanner planner;
+    private final OverdueRule rule;
 
-    JobReport(JobOptions options, JobLeadership tenure, JobRuns runs, JobPlanner planner) {
+    /** The timers that the job had last. A scheduler that is shut down cancels them, just as the application does to remove a job. */
+    private volatile List<JobTimer> watched = List.of();
+
+    private volatile @Nullable JobProblem reported;
+
+    JobReport(JobOptions options, JobLeadership tenure, JobRuns runs, JobPlanner planner, OverdueRule rule) {
         this.options = options;
         this.tenure = tenure;
         this.runs = runs;
         this.planner = planner;
+        this.rule = rule;
+    }
+
+    /** Returns null if the job is on time. */
+    @Nullable
+    Delay delay(JobRecord record, List<JobTimer> timers, long now) {
+        List<JobTimer> active =
+                timers.stream().filter(timer -> !timer.isCancelled()).toList();
+        watched = active.isEmpty() ? watched : active;
+        return active.isEmpty() && !tenure.isAdmitting() ? null : rule.apply(record, latestRuns(record), watched, now);
+    }
+
+    /** Stops watching a timer that the application has cancelled. Needs no lock. */
+    void forget(JobTimer timer) {
+        watched = watched.stream().filter(other -> other != timer).toList();
+    }
+
+    /** Sets the delay that {@link JobWatch} has confirmed. Needs no lock. */
+    void setReported(@Nullable JobProblem problem) {
+        reported = problem;
+    }
+
+    boolean isReported() {
+        return reported != null;
     }
 
     JobStatus status(JobRecord record, List<JobTimer> timers, long now) {
-        List<RunRecord> latest = new ArrayList<>(record.runs());
-        if (latest.addAll(runs.unrecorded(tenure.token()))) {
-            latest.sort(Comparator.comparingLong(run -> run.claim().startedAt()));
-        }
+        Delay delay = delay(record, timers, now);
+        List<JobTimer> declared = timers.isEmpty() ? watched : timers;
+        List<RunRecord> latest = latestRuns(record);
         long next = Schedule.NEVER;
-        for (JobTimer timer : timers) {
+        for (JobTimer timer : declared) {
             ScheduleRecord schedule = record.schedule(timer.schedule().key());
             next = Math.min(
                     next, schedule == null ? Schedule.NEVER : timer.schedule().nextTime(schedule));
         }
+        JobProblem confirmed = reported;
         return JobStatus.of(
-                options.name(),
-                options.leadership().isEmpty() ? null : options.leadership(),
-                timers.stream().map(timer -> timer.schedule().key()).toList(),
-                timers.stream().anyMatch(planner::isRecorded),
-                record,
-                latest,
-                next,
-                now);
+                        options.name(),
+                        options.leadership().isEmpty() ? null : options.leadership(),
+                        declared.stream().map(timer -> timer.schedule().key()).toList(),
+                        declared.stream().anyMatch(planner::isRecorded),
+                        record,
+                        latest,
+                        next,
+                        now)
+                .with(
+                        delay == null || delay.reason() == Reason.STILL_RUNNING
+                                ? Duration.ZERO
+                                : Duration.ofMillis(now - delay.since()),
+                        delay != null && confirmed != null ? confirmed.at(now) : lastTime(record, latest, now));
+    }
+
+    private List<RunRecord> latestRuns(JobRecord record) {
+        List<RunRecord> latest = new ArrayList<>(record.runs());
+        if (latest.addAll(runs.unrecorded(tenure.token()))) {
+            latest.sort(Comparator.comparingLong(run -> run.claim().startedAt()));
+        }
+        return latest;
+    }
+
+    /** What went wrong with the latest time that is over. It counts until a later run has ended. */
+    private static @Nullable JobProblem lastTime(JobRecord record, List<RunRecord> latest, long now) {
+        RunRecord last = null;
+        for (RunRecord run : latest) {
+            last = run.isRunning() ? last : run;
+        }
+        long lastStart = last == null ? Schedule.LONG_AGO : last.claim().startedAt();
+        for (PassedTimes passed : record.passedTimes()) {
+            if (passed.reason().isMissed() && passed.last() > lastStart) {
+                return JobProblem.of(Reason.MISSED, passed.first(), now, "");
+            }
+        }
+        if (last == null) {
+            return null;
+        }
+        Reason reason =
+                switch (last.outcome()) {
+                    case FAILED -> Reason.FAILED;
+                    case TIMED_OUT -> Reason.TIMED_OUT;
+                    case INTERRUPTED -> Reason.INTERRUPTED;
+                    case SKIPPED -> Reason.SKIPPED;
+                    case RUNNING, SUCCEEDED, CANCELLED -> null;
+                };
+        String detail = last.error() == null ? "" : "Error: " + last.error();
+        return reason == null ? null : JobProblem.of(reason, last.claim().scheduledAt(), now, detail);
     }
 }

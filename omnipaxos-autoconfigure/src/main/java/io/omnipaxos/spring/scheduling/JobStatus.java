@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param recorded whether its runs are in the log; otherwise only the leader knows them
  * @param runs the latest ones, oldest first
  * @param nextRun null if the job is paused, or if this node does not know
- * @param overdue for how long a due run has not started, while the job is idle
+ * @param overdue the age of the oldest due time that has not run; zero while a run is in progress
  * @param running for how long the oldest unfinished run has lasted, or zero
+ * @param problem why the job does not run; null if it does, during a short delay, and if it is not declared
  */
 public record JobStatus(
         String name,
@@ -33,7 +34,40 @@ public record JobStatus(
         @Nullable Instant nextRun,
         @Nullable Instant runningSince,
         Duration overdue,
-        Duration running) {
+        Duration running,
+        @Nullable JobProblem problem) {
+
+    /** Creates a status without a problem. */
+    public JobStatus(
+            String name,
+            @Nullable String leadership,
+            List<String> schedules,
+            boolean declared,
+            boolean recorded,
+            boolean paused,
+            boolean runRequested,
+            List<RunRecord> runs,
+            JobRecord.Totals totals,
+            @Nullable Instant nextRun,
+            @Nullable Instant runningSince,
+            Duration overdue,
+            Duration running) {
+        this(
+                name,
+                leadership,
+                schedules,
+                declared,
+                recorded,
+                paused,
+                runRequested,
+                runs,
+                totals,
+                nextRun,
+                runningSince,
+                overdue,
+                running,
+                null);
+    }
 
     /** @param schedules those that this node declares */
     static JobStatus of(
@@ -67,8 +101,27 @@ public record JobStatus(
                 record.totals(),
                 hasNext ? Instant.ofEpochMilli(next) : null,
                 runningSince,
-                Duration.ofMillis(hasNext && runningSince == null ? Math.max(0, now - next) : 0),
+                Duration.ZERO,
                 Duration.ofMillis(runningSince == null ? 0 : Math.max(0, now - runningSince.toEpochMilli())));
+    }
+
+    /** Adds the verdict of a node that declares the job. */
+    JobStatus with(Duration delay, @Nullable JobProblem cause) {
+        return new JobStatus(
+                name,
+                leadership,
+                schedules,
+                declared,
+                recorded,
+                paused,
+                runRequested,
+                runs,
+                totals,
+                nextRun,
+                runningSince,
+                delay,
+                running,
+                cause);
     }
 
     /** The latest run that has ended. */
@@ -79,11 +132,15 @@ public record JobStatus(
                 .orElse(null);
     }
 
-    /** How many of the {@link #runs} have failed or were interrupted since the last success. */
+    /** How many of the {@link #runs} have failed, timed out or were interrupted since the last success. */
     public int consecutiveFailures() {
         int failures = 0;
         for (RunRecord run : runs) {
-            failures = run.outcome() == Outcome.SUCCEEDED ? 0 : run.isRunning() ? failures : failures + 1;
+            if (run.outcome() == Outcome.SUCCEEDED) {
+                failures = 0;
+            } else if (run.outcome().isFailure() && run.outcome() != Outcome.CANCELLED) {
+                failures++;
+            }
         }
         return failures;
     }

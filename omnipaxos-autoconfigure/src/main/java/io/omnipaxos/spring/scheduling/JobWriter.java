@@ -19,6 +19,7 @@ final class JobWriter {
     private final JobEnvironment environment;
     private long sequence;
     private boolean busy;
+    private boolean failing;
 
     /** What became of a command. */
     enum Result {
@@ -41,6 +42,11 @@ final class JobWriter {
         return busy;
     }
 
+    /** Whether the last command that has ended was not confirmed by the log. */
+    boolean isFailing() {
+        return failing;
+    }
+
     Turn nextTurn(long token) {
         return new Turn(token, ++sequence);
     }
@@ -57,6 +63,7 @@ final class JobWriter {
             Result result = failure != null ? Result.UNKNOWN : accepted ? Result.ACCEPTED : Result.REFUSED;
             synchronized (lock) {
                 busy = false;
+                failing = result == Result.UNKNOWN;
                 then.accept(result);
                 listener.accept(result);
             }

@@ -51,6 +51,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
     private final AppendPace pace = new AppendPace();
+    private final JobWatch watch = new JobWatch();
     private volatile Clock clock = Clock.systemUTC();
     private volatile @Nullable JobEventPublisher publisher;
     private long ticks;
@@ -278,6 +279,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         if (waiting.size() > CLAIM_AHEAD_THRESHOLD) {
             waiting.forEach(job -> environment.execute(job::claimAhead));
         }
+        watch.check(jobs.values(), clock.millis());
         if (++ticks % TICKS_PER_CLEANUP == 0) {
             environment.execute(this::removeExpiredRecords);
         }

@@ -24,6 +24,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -162,21 +163,24 @@ class MetricsDocsTests {
         });
     }
 
-    /** Every name is scraped, with every label that is asked for; values of outcomes are those of the page. */
+    /** Every name is scraped, with every label that is asked for; values of outcomes and reasons are those of the page. */
     private static void assertKnown(String expression) throws IOException {
         assertThat(NAME.matcher(expression).results().map(MatchResult::group).toList())
                 .as(expression)
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(scraped).containsKey(name));
         String outcomes = documented().values().stream()
-                .map(row -> row.tags().getOrDefault("outcome", Set.of()))
+                .flatMap(row ->
+                        Stream.of("outcome", "reason").map(tag -> row.tags().getOrDefault(tag, Set.of())))
                 .flatMap(Set::stream)
                 .collect(Collectors.joining(" "));
         for (Matcher selector = SELECTOR.matcher(expression); selector.find(); ) {
             for (Matcher label = LABEL.matcher(selector.group(2)); label.find(); ) {
                 if (!OF_PROMETHEUS.contains(label.group(1))) {
                     assertThat(scraped.get(selector.group(1))).as(expression).contains(label.group(1));
-                    assertThat(outcomes.split(" ")).as(expression).contains(label.group(3));
+                    assertThat(outcomes.split(" "))
+                            .as(expression)
+                            .contains(label.group(3).split("\\|"));
                 }
             }
         }

@@ -28,6 +28,7 @@ final class SimulatedCluster {
     Instant now;
     long appends;
     SimulatedNode leader;
+    Runnable afterTick = () -> {};
     SimulatedNode holder;
     int renewals;
 
@@ -120,6 +121,7 @@ final class SimulatedCluster {
                 for (SimulatedNode node : List.copyOf(nodes)) {
                     node.step();
                 }
+                afterTick.run();
             }
         }
     }

@@ -29,6 +29,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.springframework.core.task.TaskRejectedException;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.support.CronTrigger;
@@ -59,6 +60,7 @@ final class SimulatedNode implements Leadership {
     boolean frozen;
     boolean asynchronous;
     boolean overlaps;
+    boolean schedulerRejects;
 
     private final SimulatedCluster cluster;
     private final Admissions admissions;
@@ -179,6 +181,9 @@ final class SimulatedNode implements Leadership {
 
     private SimulatedNode schedule(Schedule schedule, Instant first, UnaryOperator<Instant> next) {
         TaskScheduler scheduler = stub(TaskScheduler.class, (method, arguments) -> {
+            if (schedulerRejects) {
+                throw new TaskRejectedException("simulated");
+            }
             schedulerQueue.add(() -> {
                 try {
                     wrapper.accept((Runnable) arguments[0]);

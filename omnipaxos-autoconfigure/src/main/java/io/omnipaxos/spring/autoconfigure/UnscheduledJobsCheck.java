@@ -1,0 +1,127 @@
+package io.omnipaxos.spring.autoconfigure;
+
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.spring.guard.LeaderOnlyRules;
+import io.omnipaxos.spring.guard.OwnAnnotations;
+import io.omnipaxos.spring.node.BeanLeadership;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.type.classreading.MetadataReaderFactory;
+import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Warns at startup of leader-only scheduled methods that Spring has not scheduled. No job exists for them that could be overdue. */
+final class UnscheduledJobsCheck implements ApplicationListener<ContextRefreshedEvent> {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(UnscheduledJobsCheck.class);
+
+    private final ConfigurableApplicationContext context;
+    private final ConfigurableListableBeanFactory beanFactory;
+    private final LeaderOnlyRules rules = new LeaderOnlyRules();
+
+    UnscheduledJobsCheck(ConfigurableApplicationContext context) {
+        this.context = context;
+        this.beanFactory = context.getBeanFactory();
+    }
+
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        // A test that replaces the leadership calls its jobs itself.
+        if (!event.getApplicationContext().equals(context)
+                || !(beanFactory.getBeanProvider(Leadership.class).getIfUnique() instanceof BeanLeadership)) {
+            return;
+        }
+        List<String> all = new ArrayList<>();
+        List<String> lazy = new ArrayList<>();
+        for (String bean : beanFactory.getBeanNamesForType(Object.class, true, false)) {
+            List<String> jobs = jobsOf(bean);
+            all.addAll(jobs);
+            if (!jobs.isEmpty() && beanFactory.isSingleton(bean) && !beanFactory.containsSingleton(bean)) {
+                lazy.addAll(jobs);
+            }
+        }
+        if (!all.isEmpty() && !isSchedulingEnabled()) {
+            LOGGER.atLevel(isSwitchedOffByCondition() ? Level.INFO : Level.WARN)
+                    .log(
+                            "The jobs {} do not run on this node, because scheduling is not enabled. Add @EnableScheduling to"
+                                    + " a configuration class. If only some nodes run jobs, use @LeaderOnly(name = \"...\")",
+                            all);
+        } else if (!lazy.isEmpty()) {
+            LOGGER.warn(
+                    "The jobs {} do not run on this node until their lazy beans are created. Annotate those beans with"
+                            + " @Lazy(false)",
+                    lazy);
+        }
+    }
+
+    private List<String> jobsOf(String bean) {
+        Class<?> target = AutoProxyUtils.determineTargetClass(beanFactory, bean);
+        if (target == null || !OwnAnnotations.mayBeOn(target)) {
+            return List.of();
+        }
+        Class<?> type = ClassUtils.getUserClass(target);
+        return Arrays.stream(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
+                .filter(method -> rules.otherwise(type, method) != null && hasSchedule(method))
+                .map(method -> bean + "." + method.getName())
+                .sorted()
+                .toList();
+    }
+
+    private boolean hasSchedule(Method method) {
+        return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class).stream()
+                .anyMatch(schedule -> !isDisabled(schedule));
+    }
+
+    private boolean isDisabled(Scheduled schedule) {
+        try {
+            return Scheduled.CRON_DISABLED.equals(
+                    new EmbeddedValueResolver(beanFactory).resolveStringValue(schedule.cron()));
+        } catch (RuntimeException unresolvable) {
+            // Spring does not need the expression either until it schedules the method.
+            return false;
+        }
+    }
+
+    private boolean isSchedulingEnabled() {
+        return beanFactory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
+    }
+
+    /** Whether a class of the application has {@code @EnableScheduling}, and a condition such as a property has left it out. */
+    private boolean isSwitchedOffByCondition() {
+        MetadataReaderFactory classes = new SimpleMetadataReaderFactory(context);
+        return ConditionEvaluationReport.get(beanFactory).getConditionAndOutcomesBySource().entrySet().stream()
+                .filter(source -> !source.getValue().isFullMatch())
+                .map(source -> source.getKey())
+                .filter(source -> !source.contains("#") && !source.startsWith("org.springframework."))
+                .anyMatch(source -> enablesScheduling(classes, source));
+    }
+
+    private static boolean enablesScheduling(MetadataReaderFactory classes, String type) {
+        try {
+            return classes.getMetadataReader(type)
+                    .getAnnotationMetadata()
+                    .isAnnotated(EnableScheduling.class.getName());
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+}

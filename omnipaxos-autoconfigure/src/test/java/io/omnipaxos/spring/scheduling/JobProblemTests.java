@@ -1,0 +1,174 @@
+package io.omnipaxos.spring.scheduling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.example.export.SlowExport;
+import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.actuate.JobDescription;
+import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosHealthAutoConfiguration;
+import io.omnipaxos.spring.scheduling.JobProblem.Reason;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/** Jobs that do not run on a real node. {@link JobPromiseTests} has all causes in virtual time. */
+@ExtendWith(OutputCaptureExtension.class)
+class JobProblemTests {
+
+    private final AtomicLong aheadSeconds = new AtomicLong();
+
+    @TempDir
+    Path storage;
+
+    @Test
+    void aTaskThatHoldsTheSchedulerIsNamedAndTheNodeStaysUp(CapturedOutput output) {
+        withScheduler().run(context -> {
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            context.getBean(ThreadPoolTaskScheduler.class).schedule(new SlowExport(end), Instant.EPOCH);
+            try {
+                JobStatus job = awaitProblem(context, Reason.SCHEDULER_BUSY);
+
+                String blocker = "com.example.export.SlowExport.run() on the thread";
+                Health health = context.getBean(OmniPaxosHealthIndicator.class).health();
+                assertThat(health.getStatus()).isEqualTo(Status.UP);
+                assertThat(health.getDetails().get("jobProblems").toString())
+                        .contains("billing.bill: SCHEDULER_BUSY", blocker);
+                assertThat(JobDescription.of(job).problem().message()).contains(blocker);
+                await().until(() -> output.getAll().contains("The job billing.bill is overdue"));
+            } finally {
+                end.complete(null);
+            }
+        });
+    }
+
+    @Test
+    void aSchedulerThatWasShutDownIsReported() {
+        withScheduler().run(context -> {
+            context.getBean(ThreadPoolTaskScheduler.class).shutdown();
+
+            assertThat(awaitProblem(context, Reason.SCHEDULER_REJECTS).declared())
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void missingEnableSchedulingIsReportedWithTheJobsThatAreSwitchedOn(CapturedOutput output) {
+        node().withBean("billing", Billing.class)
+                .run(context -> assertThat(output.getAll().lines())
+                        .filteredOn(line -> line.contains("Add @EnableScheduling"))
+                        .singleElement()
+                        .asString()
+                        .contains("WARN", "[billing.bill]"));
+    }
+
+    @Test
+    void schedulingThatAConditionSwitchesOffIsNoWarning(CapturedOutput output) {
+        node().withBean("billing", Billing.class)
+                .withUserConfiguration(OptionalScheduling.class)
+                .run(context -> assertThat(output.getAll().lines())
+                        .filteredOn(line -> line.contains("Add @EnableScheduling"))
+                        .singleElement()
+                        .asString()
+                        .contains("INFO"));
+    }
+
+    @Test
+    void aLazyBeanThatNobodyUsesIsReported(CapturedOutput output) {
+        node().withBean("billing", Billing.class)
+                .withBean("reports", Billing.class, Billing::new, definition -> definition.setLazyInit(true))
+                .withUserConfiguration(Scheduling.class)
+                .run(context -> assertThat(output)
+                        .contains("The jobs [reports.bill] do not run on this node until their lazy beans are created")
+                        .doesNotContain("Add @EnableScheduling"));
+    }
+
+    /** Moves the scheduler's clock, so that no tolerance passes in real time. */
+    private JobStatus awaitProblem(ApplicationContext context, Reason reason) {
+        ScheduledJobs jobs = context.getBean(ScheduledJobs.class);
+        return await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(50))
+                .until(
+                        () -> {
+                            aheadSeconds.incrementAndGet();
+                            return jobs.find("billing.bill").orElse(null);
+                        },
+                        job -> job != null
+                                && job.problem() != null
+                                && job.problem().reason() == reason);
+    }
+
+    private ApplicationContextRunner node() {
+        return new ApplicationContextRunner()
+                .withConfiguration(
+                        AutoConfigurations.of(OmniPaxosAutoConfiguration.class, OmniPaxosHealthAutoConfiguration.class))
+                .withPropertyValues("omnipaxos.storage.directory=" + storage);
+    }
+
+    private ApplicationContextRunner withScheduler() {
+        return node().withUserConfiguration(Scheduling.class)
+                .withBean("billing", Billing.class)
+                .withBean(ThreadPoolTaskScheduler.class, () -> {
+                    ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+                    scheduler.setClock(new ClockAhead());
+                    return scheduler;
+                });
+    }
+
+    private final class ClockAhead extends Clock {
+
+        @Override
+        public ZoneId getZone() {
+            return ZoneOffset.UTC;
+        }
+
+        @Override
+        public Clock withZone(ZoneId zone) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Instant instant() {
+            return Instant.now().plusSeconds(aheadSeconds.get());
+        }
+    }
+
+    static class Billing {
+
+        @LeaderOnly
+        @Scheduled(cron = "*/5 * * * * *")
+        void bill() {}
+
+        @LeaderOnly
+        @Scheduled(cron = "${remind.cron:-}")
+        void remind() {}
+    }
+
+    @EnableScheduling
+    static class Scheduling {}
+
+    @EnableScheduling
+    @ConditionalOnBooleanProperty("scheduling.enabled")
+    static class OptionalScheduling {}
+}
