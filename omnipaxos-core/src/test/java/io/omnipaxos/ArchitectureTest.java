@@ -119,7 +119,7 @@ class ArchitectureTest {
                         || Set.of("service", "statemachine", "cbor").contains(area(target))
                         || target.getName()
                                 .matches(
-                                        ".*[.](apply[.](Services?|FeatureLevelAware|Session|SessionState)|log[.]Command|node[.](ServiceLog|Committed|AppendException.*))");
+                                        ".*[.](apply[.](Services?|FeatureLevelAware|LeaderTokenAware|Session|SessionState)|log[.]Command|node[.](ServiceLog|Committed|AppendException.*))");
             }));
 
     @ArchTest

@@ -1,6 +1,5 @@
 package io.omnipaxos.apply;
 
-import io.omnipaxos.internal.token.LeaderTokenAware;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.Fingerprint;
 import io.omnipaxos.log.LeadershipEntry;

@@ -75,8 +75,9 @@ public final class LeaderOnlyVerifier implements SmartInitializingSingleton {
         faults.addAll(guarded.declare(new LeadershipNames(beanFactory)));
         faults.addAll(new ExclusiveMethods(rules, new LeadershipNames(beanFactory)::resolve).faults(type));
         faults.addAll(guarded.check(Fencing.of(beanFactory)));
-        faults.addAll(
-                new DeclaredTimeouts(beanFactory).check(type, guarded.leaderOnly(), beanFactory.isPrototype(beanName)));
+        boolean prototype = beanFactory.containsBeanDefinition(beanName)
+                && beanFactory.getMergedBeanDefinition(beanName).isPrototype();
+        faults.addAll(new DeclaredTimeouts(beanFactory).check(type, guarded.leaderOnly(), prototype));
         guarded.warnings().forEach(LOGGER::warn);
         String routed = guarded.routed();
         if (routed != null && guarded.faults().isEmpty()) {

@@ -85,7 +85,7 @@ final class JobLeadership {
 
     /** Starts nothing more under a token, and asks the leadership for a higher one until the token has ended. */
     void retire(long ending) {
-        if (ending > retiredToken) {
+        if (ending != retiredToken && (ending == token || token == 0)) {
             retiredToken = ending;
             renewalAskedAt = Schedule.LONG_AGO;
             if (ending == token) {
