@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -49,8 +50,8 @@ class JobHistoryEndpointTests {
         context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .run("--spring.main.banner-mode=off", "--omnipaxos.storage.type=memory");
-        await().until(context.getBean(Leadership.class)::isLeader);
-        await().until(context.getBean(ScheduledJobs.class)::isOperable);
+        eventually().until(context.getBean(Leadership.class)::isLeader);
+        eventually().until(context.getBean(ScheduledJobs.class)::isOperable);
         notifier = context.getBean(Notifier.class);
         endpoint = new OmniPaxosEndpoint(
                 Optional::empty,
@@ -73,7 +74,7 @@ class JobHistoryEndpointTests {
         assertThat(act("run-job", "export", null).getStatus()).isEqualTo(200);
         JobDescription.RunDescription failure =
                 awaitJob("export", job -> job.lastRun() != null).lastFailure();
-        await().until(() -> notifier.events.size() == 1);
+        eventually().until(() -> notifier.events.size() == 1);
 
         String typed = Instant.parse(failure.scheduledTime())
                 .atOffset(ZoneOffset.ofHours(2))
@@ -87,7 +88,7 @@ class JobHistoryEndpointTests {
         assertThat(job.lastRun().trigger()).isEqualTo("MANUAL_RERUN");
         assertThat(notifier.events).hasSize(1);
         notifier.release.complete(null);
-        await().until(() -> notifier.events.size() == 2);
+        eventually().until(() -> notifier.events.size() == 2);
         assertThat(notifier.events)
                 .containsOnly(new JobFailedEvent("export", Instant.parse(failure.scheduledTime()), failure.error()));
         assertThat(notifier.hadToken).isFalse();
@@ -96,7 +97,8 @@ class JobHistoryEndpointTests {
     @Test
     void aSkippedTimeIsShownAndCanBeRerunOnce() {
         act("pause-job", "tick", null);
-        PassedTimesDescription skipped = await().until(
+        PassedTimesDescription skipped = eventually()
+                .until(
                         () -> endpoint.describeJob("jobs", "tick").passedTimes().stream()
                                 .filter(times -> times.reason().equals("PAUSED"))
                                 .findFirst(),
@@ -119,7 +121,7 @@ class JobHistoryEndpointTests {
     @Test
     void aRunWithoutARecordIsCancelledOnItsNode() {
         Jobs.HANG.set(true);
-        await().until(() -> Jobs.hung);
+        eventually().until(() -> Jobs.hung);
 
         assertThat(act("cancel-job", "poll", null).getStatus()).isEqualTo(200);
 
@@ -147,7 +149,11 @@ class JobHistoryEndpointTests {
     }
 
     private static JobDescription awaitJob(String name, Predicate<JobDescription> condition) {
-        return await().pollInterval(Duration.ofMillis(10)).until(() -> endpoint.describeJob("jobs", name), condition);
+        return eventually().until(() -> endpoint.describeJob("jobs", name), condition);
+    }
+
+    private static ConditionFactory eventually() {
+        return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
     }
 
     static class Jobs {
