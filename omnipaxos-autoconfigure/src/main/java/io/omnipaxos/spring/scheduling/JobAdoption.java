@@ -94,7 +94,7 @@ final class JobAdoption {
 
     /** A record without runs shows followers that the leader has the job, and the cluster's leader the token of a name. */
     boolean needsRecord(JobRecord record) {
-        return environment.adoptsAllJobs()
+        return (environment.adoptsAllJobs() && !timers.isEmpty())
                 || !record.isEmpty()
                 || !options.leadership().isEmpty()
                 || timers.stream().anyMatch(planner::isRecorded);

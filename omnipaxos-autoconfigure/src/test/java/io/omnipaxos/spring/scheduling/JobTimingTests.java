@@ -169,7 +169,8 @@ class JobTimingTests {
         cluster.pass("1s");
         cluster.elect(cluster.node().switchedOff());
         cluster.pass("2h30m");
-        assertThat(first.jobs.find(JOB).orElseThrow().overdue()).isZero();
+        // The first node still has the expression, and learns from the history of level 3 that its leader does not.
+        assertThat(first.jobs.find(JOB).orElseThrow().overdue().isZero()).isEqualTo(level == 2);
 
         cluster.elect(first);
         cluster.pass("30m");
