@@ -116,6 +116,8 @@ final class JobWatch {
                 switch (reason) {
                     case SCHEDULER_BUSY -> blockers.get();
                     case NOT_DECLARED, NOT_STARTED, STILL_RUNNING -> "The leader is node " + delay.leader();
+                    case TIMED_OUT ->
+                        "It starts no further run until one of its abandoned runs ends, or this node restarts";
                     default -> "";
                 };
         JobProblem problem = JobProblem.of(reason, delay.since(), now, detail);

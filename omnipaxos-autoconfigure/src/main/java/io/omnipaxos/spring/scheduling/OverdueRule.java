@@ -113,6 +113,8 @@ final class OverdueRule {
         Reason reason;
         if (leader == null) {
             reason = Reason.NO_LEADER;
+        } else if (servesHere(record) && runs.abandoned().size() >= JobTimeouts.MAX_ABANDONED) {
+            reason = Reason.TIMED_OUT;
         } else if (servesHere(record)) {
             reason = writer.isFailing() ? Reason.WRITE_FAILED : Reason.SCHEDULER_BUSY;
         } else {

@@ -126,6 +126,7 @@ class JobTimeoutTests {
         }
 
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
+        eventually().until(() -> !jobs.find("job").orElseThrow().overdue().isZero());
         assertThat(work.entered).isEmpty();
         assertThat(output.getAll()).contains("starts no further run here");
         work.released.complete(null);
