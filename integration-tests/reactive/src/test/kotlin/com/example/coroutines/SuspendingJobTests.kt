@@ -59,7 +59,7 @@ class SuspendingJobTests @Autowired constructor(
         report.endings.send { error("no data") }
 
         assertThat(result.await().outcome()).isEqualTo(Outcome.FAILED)
-        assertThat(result.await().failure()).hasMessage("no data")
+        assertThat(result.await().failure()?.message).isEqualTo("no data")
     }
 
     @Test
