@@ -80,13 +80,18 @@ final class FormerSchedules {
                 kept.add(new Declared(key, true, former.record().cursor(), false));
             }
             if (former.until() == Schedule.NEVER) {
-                kept.add(new Declared(offMarker(key), false, 0, false));
+                // After an outage, a name can come to this node only because it has started first.
+                long missedUntil = isNamed ? tenure.gapEnd() - gracePeriod - 1 : 0;
+                kept.add(new Declared(offMarker(key), false, missedUntil, false));
             }
         }
         return kept;
     }
 
-    /** The key of an entry without times, which tells the other nodes that the leader has switched a schedule off. */
+    /**
+     * The key of an entry without times, which tells the other nodes that the leader has switched a schedule off. The times up to
+     * its cursor were missed before that.
+     */
     static String offMarker(String key) {
         return key + " is off";
     }
@@ -118,12 +123,14 @@ final class FormerSchedules {
         if (time > until) {
             return null;
         }
+        ScheduleRecord marker = context.job().schedule(offMarker(former.record().key()));
+        long missedUntil = !isOff ? expired : marker == null ? Schedule.LONG_AGO : marker.cursor();
         Reason reason = Reason.DISABLED;
         if (!isOff && context.job().paused()) {
             reason = Reason.PAUSED;
-        } else if (!isOff && Math.max(time, former.record().deferredUntil()) <= expired) {
+        } else if (!context.job().paused() && Math.max(time, former.record().deferredUntil()) <= missedUntil) {
             reason = context.missedBecause(time);
-            until = context.sameReasonUntil(time, Math.min(until, expired));
+            until = context.sameReasonUntil(time, Math.min(until, missedUntil));
         }
         return new Adjustment(
                 until,

@@ -228,6 +228,27 @@ class JobTimingTests {
         assertThat(cluster.times()).containsExactly("00:02:00");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anOutageIsMissedAlthoughANodeThatHasSwitchedTheJobOffReturnsFirst(int level) {
+        cluster.featureLevel = level;
+        cluster.assignName(cluster.node().named().cron(HOURLY));
+        cluster.pass("1s");
+        cluster.crash(cluster.holder);
+        cluster.pass("90m");
+
+        cluster.assignName(cluster.node().named().switchedOff());
+        cluster.pass("1h");
+        assertThat(cluster.record().totals()).isEqualTo(new Totals(0, 0, 1, 1));
+
+        // The job was already off when this outage began.
+        cluster.crash(cluster.holder);
+        cluster.pass("1h");
+        cluster.assignName(cluster.node().named().switchedOff());
+        cluster.pass("1s");
+        assertThat(cluster.record().totals()).isEqualTo(new Totals(0, 0, 1, 2));
+    }
+
     // Nodes that disagree
 
     @Test
