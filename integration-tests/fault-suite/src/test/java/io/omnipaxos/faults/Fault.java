@@ -20,6 +20,7 @@ import io.omnipaxos.fixtures.Relay;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -74,6 +75,13 @@ enum Fault {
         }
     },
 
+    HUNG_JOB(Target.values()) {
+        @Override
+        void inject(Run run) throws IOException {
+            HungJobFault.inject(run);
+        }
+    },
+
     STOP_ONE(Target.values()) {
         @Override
         void inject(Run run) throws IOException {
@@ -92,7 +100,7 @@ enum Fault {
         }
     },
 
-    /** Restarts the nodes in turn. With a recorded release, updates them to the current version and rolls them back. */
+    /** Restarts the nodes in turn with the other version of the application. With a recorded release, updates them to the current version and rolls them back. */
     ROLLING_UPDATE(Target.values()) {
         @Override
         void inject(Run run) throws IOException {
@@ -103,12 +111,26 @@ enum Fault {
         }
 
         private void roll(Run run, Release release) throws IOException {
-            for (Node node : run.cluster().nodes()) {
+            for (Node node : order(run)) {
                 run.stop(List.of(node));
                 node.install(release);
+                node.switchVersion();
                 run.start(List.of(node));
                 run.awaitProgress();
             }
+        }
+
+        /** The leader's place changes with each update. It begins in the middle, where either version can succeed it. */
+        private List<Node> order(Run run) {
+            long updates = run.history()
+                    .read()
+                    .of(Kind.FAULT)
+                    .filter(fault -> fault.subject().equals(name()))
+                    .count();
+            Node leader = run.leader();
+            List<Node> nodes = new ArrayList<>(run.cluster().nodesExcept(leader));
+            nodes.add((int) (updates % (nodes.size() + 1)), leader);
+            return nodes;
         }
     },
 
@@ -304,7 +326,7 @@ enum Fault {
 
     /** Returns whether it uses features that the recorded releases lack. */
     boolean needsCurrentVersion() {
-        return isAimed() || this == FORCED_RELEASE;
+        return isAimed() || this == FORCED_RELEASE || this == HUNG_JOB;
     }
 
     static List<Fault> of(Target target) {

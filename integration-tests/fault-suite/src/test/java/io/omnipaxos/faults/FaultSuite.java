@@ -49,9 +49,7 @@ public final class FaultSuite {
         Release release = settings.firstRelease();
         log("Running with " + settings + " in " + directory);
         try (Cluster cluster = new Cluster(settings.target(), settings.url(), release, directory)) {
-            if (settings.hasAimedFaults()) {
-                cluster.addTransactions(settings.fenced());
-            }
+            configure(cluster);
             cluster.open(events);
             Random random = new Random(settings.seed());
             Recorder recorder = new Recorder(events, "suite");
@@ -64,6 +62,24 @@ public final class FaultSuite {
             throw new AssertionError(details + "\nAborted: " + aborted, aborted);
         }
         return new Report(settings, directory, history.read());
+    }
+
+    private void configure(Cluster cluster) {
+        if (settings.release() == null) {
+            cluster.addJobs();
+        }
+        if (settings.hasAimedFaults()) {
+            cluster.addTransactions(settings.fenced());
+        }
+        if (settings.faults().contains(Fault.HUNG_JOB)) {
+            cluster.addTimeouts();
+        }
+        if (settings.virtualThreads()) {
+            cluster.useVirtualThreads();
+        }
+        if (settings.javaHome() != null) {
+            cluster.useJava(settings.javaHome());
+        }
     }
 
     private void injectFaults(Run run) throws IOException, SQLException {
@@ -84,6 +100,7 @@ public final class FaultSuite {
                 return;
             }
         }
+        run.awaitAccounts();
         run.awaitSettledJob();
     }
 

@@ -37,7 +37,8 @@ class FaultSuiteTests {
     void postgresKeepsTheGuarantees() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         assumeTrue(new PgBouncer(POSTGRES).isInstalled(), "PgBouncer is not installed");
-        String kinds = "failover,switchover,database-restart,pgbouncer,restore,tenant-schema,silent-connections";
+        String kinds =
+                "failover,switchover,database-restart,pgbouncer,restore,tenant-schema,silent-connections,hung-job";
 
         run(Map.of("target", "postgresql", "seed", "2", "kinds", kinds));
     }
@@ -46,9 +47,10 @@ class FaultSuiteTests {
     void mariaDbKeepsTheGuarantees() throws IOException {
         MariaDbServer server = new MariaDbServer();
         assumeTrue(server.isInstalled() && server.canDump(), "MariaDB or its client programs are not installed");
-        String kinds = "kill,pause,forced-release,stalled-disk,database-restart,exhausted-pool,restore,tenant-schema";
+        String kinds =
+                "kill,pause,forced-release,stalled-disk,database-restart,exhausted-pool,restore,tenant-schema,rolling-update";
 
-        run(Map.of("target", "mariadb", "seed", "3", "kinds", kinds));
+        run(Map.of("target", "mariadb", "seed", "3", "kinds", kinds, "virtual-threads", "true"));
     }
 
     @Test

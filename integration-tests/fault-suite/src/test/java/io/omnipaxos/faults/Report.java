@@ -1,5 +1,6 @@
 package io.omnipaxos.faults;
 
+import io.omnipaxos.faults.check.Progress;
 import io.omnipaxos.faults.check.Rule;
 import io.omnipaxos.faults.check.Violation;
 import io.omnipaxos.faults.history.Event;
@@ -10,7 +11,10 @@ import io.omnipaxos.faults.workload.Effects;
 import io.omnipaxos.faults.workload.Workload;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The result of checking the history of a finished run. */
@@ -29,12 +33,36 @@ record Report(Settings settings, Path directory, History history) {
             long events = history.of(workload.kind())
                     .filter(event -> workload.subjects().contains(event.subject()))
                     .count();
-            if (!workload.isTransactional() || settings.hasAimedFaults()) {
+            if (Progress.isRequired(history, workload)) {
                 counts.add(events + " " + workload);
             }
         }
         history.of(Kind.TOTAL).forEach(total -> counts.add(finalState(total)));
+        if (history.of(Kind.JOB_TOKEN).findAny().isPresent()) {
+            counts.add(history.of(Kind.JOB_TOKEN).count() + " job starts on " + threads());
+            counts.add("times without a start " + timesByDetail(Kind.JOB_PASSED));
+            counts.add("unsuccessful runs " + timesByDetail(Kind.JOB_UNSUCCESSFUL));
+        }
         return counts.toString();
+    }
+
+    private String threads() {
+        String kinds = history.of(Kind.THREADS)
+                .map(event -> event.subject() + " threads of Java " + event.value())
+                .distinct()
+                .collect(Collectors.joining(" and "));
+        return kinds + (settings.virtualThreads() ? " (SimpleAsyncTaskScheduler)" : " (pooled)");
+    }
+
+    /** Counts each time once, although every node reports it. */
+    private Map<String, Integer> timesByDetail(Kind kind) {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (List<Event> reports : history.bySubject(kind)) {
+            int times =
+                    (int) reports.stream().mapToLong(Event::value).distinct().count();
+            counts.merge(reports.get(0).detail(), times, Integer::sum);
+        }
+        return counts;
     }
 
     private String finalState(Event total) {

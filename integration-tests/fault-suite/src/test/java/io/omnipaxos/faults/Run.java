@@ -3,11 +3,13 @@ package io.omnipaxos.faults;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.faults.check.Progress;
+import io.omnipaxos.faults.check.Rule;
 import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
+import io.omnipaxos.faults.history.History;
 import io.omnipaxos.faults.history.HistoryReader;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.node.Condition;
@@ -17,7 +19,6 @@ import io.omnipaxos.fixtures.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -67,11 +68,26 @@ record Run(
 
     /** Waits until a node records a matching event, and returns that node. */
     Node awaitNode(String description, long since, Predicate<Event> condition) {
-        Event event = polling(description)
+        return sourceOf(awaitEvent(description, since, condition));
+    }
+
+    Event awaitEvent(String description, long since, Predicate<Event> condition) {
+        return polling(description)
                 .atMost(Progress.BOUND)
                 .until(() -> history.read().since(since).filter(condition).findFirst(), Optional::isPresent)
                 .orElseThrow();
-        return sourceOf(event);
+    }
+
+    void awaitHistory(String description, Predicate<History> condition) {
+        polling(description).atMost(Progress.BOUND).until(() -> condition.test(history.read()));
+    }
+
+    /** Requires that all times up to now are accounted for, and waits for that. */
+    void awaitAccounts() {
+        recorder.record(Kind.ACCOUNTS_DUE, "jobs", Instant.now().getEpochSecond());
+        awaitHistory(
+                "every time is accounted for",
+                events -> Rule.EVERY_TIME_ACCOUNTED.check(events).isEmpty());
     }
 
     /** Waits until the record of the transactional job accounts for all times up to now. */
@@ -151,10 +167,10 @@ record Run(
      */
     void awaitProgress(List<Node> nodes) {
         String names = nodes.stream().map(Node::name).collect(Collectors.joining(","));
-        List<Event> dues = new ArrayList<>(List.of(recorder.record(Kind.PROGRESS_DUE, names, 0)));
-        if (cluster.hasTransactions() && nodes.containsAll(cluster.nodes())) {
-            dues.add(recorder.record(Kind.TRANSACTIONS_DUE, names, 0));
-        }
+        List<Event> dues = cluster.groups().stream()
+                .filter(group -> !group.isTransactional() || nodes.containsAll(cluster.nodes()))
+                .map(group -> recorder.record(group.due(), names, 0))
+                .toList();
         polling("all workloads make progress")
                 .atMost(Progress.BOUND.plusSeconds(1))
                 .failFast(() -> nodes.forEach(Run::requireAlive))

@@ -23,6 +23,7 @@ import org.springframework.boot.convert.DurationStyle;
  * @param aims the points at which aimed faults strike
  * @param fenced false for the control, whose transactional workloads are expected to violate their rules
  * @param release the directory with the jars that the nodes start with, or null for the current version
+ * @param javaHome the JDK of the nodes, or null for that of this process
  * @param directory the parent of the run's own directory
  */
 record Settings(
@@ -35,11 +36,24 @@ record Settings(
         List<Aim> aims,
         boolean fenced,
         Path release,
+        boolean virtualThreads,
+        Path javaHome,
         Path directory) {
 
     private static final String PREFIX = "faults.";
-    private static final Set<String> NAMES =
-            Set.of("target", "url", "seed", "duration", "kinds", "count", "aims", "fenced", "release", "directory");
+    private static final Set<String> NAMES = Set.of(
+            "target",
+            "url",
+            "seed",
+            "duration",
+            "kinds",
+            "count",
+            "aims",
+            "fenced",
+            "release",
+            "virtual-threads",
+            "java-home",
+            "directory");
 
     Settings {
         if ((target == Target.EXTERNAL) != (url != null)) {
@@ -87,6 +101,10 @@ record Settings(
                 values.containsKey("release")
                         ? Path.of(values.get("release")).toAbsolutePath().normalize()
                         : null,
+                Boolean.parseBoolean(values.get("virtual-threads")),
+                values.containsKey("java-home")
+                        ? Path.of(values.get("java-home")).toAbsolutePath()
+                        : null,
                 Path.of(values.getOrDefault("directory", "target/runs")).toAbsolutePath());
     }
 
@@ -122,7 +140,9 @@ record Settings(
                 + (count == 0 ? "" : " -Dfaults.count=" + count)
                 + (aims.equals(List.of(Aim.values())) ? "" : " -Dfaults.aims=" + names(aims))
                 + (fenced ? "" : " -Dfaults.fenced=false")
-                + (release == null ? "" : " -Dfaults.release=" + release);
+                + (release == null ? "" : " -Dfaults.release=" + release)
+                + (virtualThreads ? " -Dfaults.virtual-threads=true" : "")
+                + (javaHome == null ? "" : " -Dfaults.java-home=" + javaHome);
     }
 
     private static String names(List<? extends Enum<?>> constants) {

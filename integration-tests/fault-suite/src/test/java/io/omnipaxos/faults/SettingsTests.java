@@ -43,6 +43,13 @@ class SettingsTests {
     }
 
     @Test
+    void printsTheThreadsAndTheJavaOfTheNodes() {
+        Settings settings = Settings.of(Map.of("target", "mariadb", "virtual-threads", "true", "java-home", "/jdk"));
+
+        assertThat(settings.toString()).endsWith("-Dfaults.virtual-threads=true -Dfaults.java-home=/jdk");
+    }
+
+    @Test
     void recordedReleaseGetsNoAimedFaults() {
         assertThat(Settings.of(Map.of("target", "mariadb", "release", "0.3.0")).hasAimedFaults())
                 .isFalse();

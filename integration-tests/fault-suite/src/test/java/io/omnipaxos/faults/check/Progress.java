@@ -4,6 +4,7 @@ import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.History;
 import io.omnipaxos.faults.workload.Workload;
+import io.omnipaxos.faults.workload.Workload.Group;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +22,12 @@ public final class Progress {
 
     private Progress() {}
 
-    /** Returns the work that was not done within the bound after a {@link Kind#PROGRESS_DUE} or {@link Kind#TRANSACTIONS_DUE} event. */
+    /** Returns the work that was not done within the bound after the {@linkplain Group#due event} of a group. */
     public static List<String> missing(History history, Event due) {
         List<String> missing = new ArrayList<>();
         for (Workload workload : Workload.values()) {
             for (String subject : workload.subjects()) {
-                if (due.kind() == dueKind(workload)
+                if (due.kind() == workload.group().due()
                         && !occurs(history, due, event -> workload.recorded(event, subject))) {
                     missing.add(workload.label(subject));
                 }
@@ -40,8 +41,10 @@ public final class Progress {
         return missing;
     }
 
-    private static Kind dueKind(Workload workload) {
-        return workload.isTransactional() ? Kind.TRANSACTIONS_DUE : Kind.PROGRESS_DUE;
+    /** Returns whether the run has this workload. */
+    public static boolean isRequired(History history, Workload workload) {
+        return workload.group() == Group.BASIC
+                || history.of(workload.group().due()).findAny().isPresent();
     }
 
     private static boolean occurs(History history, Event due, Predicate<Event> work) {
@@ -50,27 +53,24 @@ public final class Progress {
     }
 
     static Stream<Violation> stalls(History history) {
-        return Stream.of(Kind.PROGRESS_DUE, Kind.TRANSACTIONS_DUE)
-                .flatMap(history::of)
-                .flatMap(due -> {
-                    List<String> missing = missing(history, due);
-                    return missing.isEmpty()
-                            ? Stream.empty()
-                            : Stream.of(new Violation("missing after " + BOUND.toSeconds() + " s: " + missing, due));
-                });
+        return Stream.of(Group.values()).map(Group::due).flatMap(history::of).flatMap(due -> {
+            List<String> missing = missing(history, due);
+            return missing.isEmpty()
+                    ? Stream.empty()
+                    : Stream.of(new Violation("missing after " + BOUND.toSeconds() + " s: " + missing, due));
+        });
     }
 
     static Stream<Violation> shortfalls(History history) {
         long end = history.events().stream().mapToLong(Event::end).max().orElse(0);
         long required = Math.max(MINIMUM_EVENTS, (end - history.origin()) / LONGEST_MEAN_INTERVAL.toNanos());
-        boolean hasTransactions = history.of(Kind.TRANSACTIONS_DUE).findAny().isPresent();
         List<Violation> violations = new ArrayList<>();
         for (Workload workload : Workload.values()) {
             for (String subject : workload.subjects()) {
                 long count = history.events().stream()
                         .filter(event -> workload.recorded(event, subject))
                         .count();
-                if (count < required && (hasTransactions || !workload.isTransactional())) {
+                if (count < required && isRequired(history, workload)) {
                     violations.add(new Violation(
                             workload.label(subject) + " recorded " + count + " of " + required + " required events"));
                 }

@@ -21,6 +21,16 @@ public enum Rule {
     CRON_TIME_ONCE(history ->
             subjects(history, Kind.CRON).flatMap(starts -> Values.duplicates(starts, "started twice for one time"))),
 
+    JOB_TOKEN_NEVER_FALLS(history -> JobTimes.of(history).flatMap(JobTimes::fallingTokens)),
+
+    EVERY_TIME_ACCOUNTED(history -> JobTimes.of(history).flatMap(JobTimes::unaccountedTimes)),
+
+    TRUE_JOB_HISTORY(history -> JobTimes.of(history).flatMap(JobTimes::falseReports)),
+
+    HUNG_JOB_CONTINUES(Hangs::blockedSchedules),
+
+    LATE_WRITE_REFUSED(Hangs::lateWrites),
+
     NO_LOST_COUNT(history -> subjects(history, Kind.COUNT).flatMap(Values::lostIncrements)),
 
     NO_DOUBLE_COUNT(history -> subjects(history, Kind.COUNT, Kind.COUNT_ATTEMPT).flatMap(Values::skippedCounts)),

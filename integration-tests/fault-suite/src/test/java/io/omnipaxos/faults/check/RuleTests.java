@@ -285,7 +285,7 @@ class RuleTests {
     @ParameterizedTest
     @EnumSource
     void workloadThatResumesAfterTheBoundFails(Workload late) {
-        add(0, late.isTransactional() ? Kind.TRANSACTIONS_DUE : PROGRESS_DUE, "node1", 0, 0, 0);
+        add(0, late.group().due(), "node1", 0, 0, 0);
         for (Workload workload : Workload.values()) {
             addWork(workload, workload == late ? BOUND + 1 : BOUND);
         }

@@ -1,16 +1,22 @@
 package io.omnipaxos.faults.cluster;
 
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.workload.CronJobs;
 import io.omnipaxos.faults.workload.Effects;
+import io.omnipaxos.faults.workload.PartialJobs;
 import io.omnipaxos.faults.workload.Transactions;
+import io.omnipaxos.faults.workload.Workload.Group;
 import io.omnipaxos.fixtures.Relay;
 import io.omnipaxos.spring.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Three nodes, their database, and a relay on each link that a fault can cut. */
@@ -28,7 +34,7 @@ public final class Cluster implements AutoCloseable {
     private final Path directory;
     private final Database database;
     private final List<Node> nodes;
-    private boolean hasTransactions;
+    private final Set<Group> groups = EnumSet.of(Group.BASIC);
 
     /** Starts nothing yet. The URL is that of an {@linkplain Target#EXTERNAL external} database. */
     public Cluster(Target target, String url, Release release, Path directory) {
@@ -44,20 +50,55 @@ public final class Cluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Adds the transactional workloads to the nodes' configuration. */
-    public void addTransactions(boolean fenced) {
-        hasTransactions = true;
-        for (Node node : nodes) {
-            node.set(Transactions.PROPERTY, fenced ? "fenced" : "unfenced");
-            node.set("node.aims", directory);
-            node.set("omnipaxos.fencing.table-name", database.tables().prefix() + "fence");
-            // A job that waits for a row must not delay the other jobs.
-            node.set("spring.task.scheduling.pool.size", 2);
+    /** Adds the jobs that differ between nodes. The first node is the web node, and the others are workers. */
+    public void addJobs() {
+        groups.add(Group.JOBS);
+        nodes.get(0).set(PartialJobs.ROLE, "web");
+        for (Node worker : nodesExcept(nodes.get(0))) {
+            worker.set(PartialJobs.ROLE, "worker");
+            worker.set(PartialJobs.WORKER_CRON, CronJobs.EVERY_SECOND);
         }
+        // Short outages lead to late runs, and longer ones to missed times.
+        set("omnipaxos.scheduling.grace-period", LEASE);
+        // Jobs that last, hang or wait for a row must not delay the others.
+        set("spring.task.scheduling.pool.size", 12);
+    }
+
+    /** Adds the transactional workloads. */
+    public void addTransactions(boolean fenced) {
+        groups.add(Group.TRANSACTIONS);
+        set(Transactions.PROPERTY, fenced ? "fenced" : "unfenced");
+    }
+
+    /** Adds the jobs with a timeout. */
+    public void addTimeouts() {
+        groups.add(Group.TIMEOUTS);
+        set("omnipaxos.handover.drain-timeout", Duration.ofSeconds(3));
+    }
+
+    public void useVirtualThreads() {
+        set("spring.threads.virtual.enabled", true);
+    }
+
+    public void useJava(Path javaHome) {
+        nodes.forEach(node -> node.useJava(javaHome));
+    }
+
+    private void set(String property, Object value) {
+        nodes.forEach(node -> node.set(property, value));
+    }
+
+    public Set<Group> groups() {
+        return groups;
     }
 
     public boolean hasTransactions() {
-        return hasTransactions;
+        return groups.contains(Group.TRANSACTIONS);
+    }
+
+    /** Records the rows that a job has inserted for one time. */
+    public void recordRows(String job, long time, Recorder recorder) {
+        Effects.recordRows(database.jdbc(), database.tables().prefix(), job, time, recorder);
     }
 
     /** Records what the transactional workloads have left in the database. */
@@ -72,7 +113,10 @@ public final class Cluster implements AutoCloseable {
             postgres().createStandby();
         }
         for (Node node : nodes) {
+            node.set(Group.PROPERTY, groups.stream().map(Group::name).collect(Collectors.joining(",")));
             node.set("node.history", history);
+            node.set("node.aims", directory);
+            node.set("omnipaxos.fencing.table-name", database.tables().prefix() + "fence");
             node.set("node.table-prefix", database.tables().prefix());
             node.set("spring.application.name", "fault-suite");
             node.set("spring.main.banner-mode", "off");

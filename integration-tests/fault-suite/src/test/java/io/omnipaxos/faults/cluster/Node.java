@@ -2,6 +2,7 @@ package io.omnipaxos.faults.cluster;
 
 import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.faults.node.NodeApplication;
+import io.omnipaxos.faults.workload.MovedJobs;
 import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.fixtures.Relay;
 import java.io.File;
@@ -25,6 +26,8 @@ public final class Node {
     private Release release;
     private ChildProcess process;
     private int starts;
+    private int version;
+    private Path javaHome;
 
     Node(String name, Path directory, Release release) {
         this.name = name;
@@ -63,6 +66,15 @@ public final class Node {
         this.release = release;
     }
 
+    /** Selects the other version of the application for the next start. */
+    public void switchVersion() {
+        version = 1 - version;
+    }
+
+    void useJava(Path javaHome) {
+        this.javaHome = javaHome;
+    }
+
     void set(String property, Object value) {
         properties.setProperty(property, value.toString());
     }
@@ -70,11 +82,15 @@ public final class Node {
     void start() throws IOException {
         starts++;
         set("node.source", source());
+        set(MovedJobs.VERSION, version);
         Files.createDirectories(directory);
         try (OutputStream file = Files.newOutputStream(directory.resolve("application.properties"))) {
             properties.store(file, null);
         }
         List<String> command = ChildProcess.java();
+        if (javaHome != null) {
+            command.set(0, javaHome.resolve("bin/java").toString());
+        }
         command.addAll(List.of(
                 "-XX:+ExitOnOutOfMemoryError",
                 // Saves a sixth of each start. The other tests verify the same classes.

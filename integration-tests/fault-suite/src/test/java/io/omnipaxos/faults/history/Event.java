@@ -30,7 +30,21 @@ public record Event(String source, Kind kind, String subject, long value, long s
         JOB_FAILURE,
         /** The job's record has no unfinished time before the subject. The value counts all missed and skipped times. */
         JOB_SETTLED,
-        /** At the end of the run, the database had a row with this value of the counter, or this time of the job. */
+        /** A job started the time of the value. The subject is {@code job@token}. */
+        JOB_TOKEN,
+        /** The job's history lists this time as missed or skipped. The subject is {@code job@reason}. */
+        JOB_PASSED,
+        /** The job's history lists a run for this time that did not succeed. The subject is {@code job@outcome}. */
+        JOB_UNSUCCESSFUL,
+        /** A node that declares the job shows it as overdue since this time. */
+        JOB_OVERDUE,
+        /** The run for this time began to hang. */
+        HANG,
+        /** The transaction of the hung run for this time has ended. */
+        HANG_END,
+        /** A job ran on a {@code virtual} or {@code platform} thread. The value is the Java version. */
+        THREADS,
+        /** At the end of the run or of a hang, the database had a row with this value of the counter, or this time of a job. */
         ROW,
         /** The counter's total at the same instant as the rows. */
         TOTAL,
@@ -40,8 +54,14 @@ public record Event(String source, Kind kind, String subject, long value, long s
         FAULT,
         /** From this instant, the transactional workloads must make progress. */
         TRANSACTIONS_DUE,
-        /** From this instant, the other workloads and the comma-separated nodes of the subject must make progress. */
+        /** From this instant, the jobs with a timeout must make progress. */
+        TIMEOUTS_DUE,
+        /** From this instant, the jobs that differ between nodes must make progress. */
+        JOBS_DUE,
+        /** From this instant, the basic workloads and the comma-separated nodes of the subject must make progress. */
         PROGRESS_DUE,
+        /** All times before the value must be accounted for. */
+        ACCOUNTS_DUE,
         /** The database was restored, and the replicas had time to notice it. */
         RESTORE,
         /** The number of primary key columns that a table had after a restore. */
@@ -61,6 +81,17 @@ public record Event(String source, Kind kind, String subject, long value, long s
 
     String toLine() {
         return source + " " + kind + " " + subject + " " + value + " " + start + " " + end + "\n";
+    }
+
+    /** Returns the subject without its {@link #detail}. */
+    public String job() {
+        int separator = subject.indexOf('@');
+        return separator < 0 ? subject : subject.substring(0, separator);
+    }
+
+    /** Returns the second part of a subject of the form {@code job@detail}. */
+    public String detail() {
+        return subject.substring(subject.indexOf('@') + 1);
     }
 
     public boolean isFrom(String node) {

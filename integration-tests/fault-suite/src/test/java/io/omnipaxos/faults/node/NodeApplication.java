@@ -6,14 +6,17 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.workload.JobObserver;
 import io.omnipaxos.faults.workload.ShutdownLockHolder;
 import io.omnipaxos.faults.workload.Transactions;
 import io.omnipaxos.faults.workload.Workload;
+import io.omnipaxos.faults.workload.Workload.Group;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.node.RestartableNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -22,12 +25,16 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnJava;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.system.JavaVersion;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
 /** The application of a node process. Its working directory holds its properties and its {@link Condition} files. */
 @Configuration(proxyBeanMethods = false)
@@ -50,12 +57,15 @@ public class NodeApplication {
     public static void main(String[] arguments) {
         SpringApplication application = new SpringApplication(NodeApplication.class);
         application.addInitializers((GenericApplicationContext context) -> {
-            boolean hasTransactions = context.getEnvironment().containsProperty(Transactions.PROPERTY);
-            if (hasTransactions) {
+            List<Group> groups = List.of(context.getEnvironment().getRequiredProperty(Group.PROPERTY, Group[].class));
+            if (groups.stream().anyMatch(Group::isTransactional)) {
                 context.registerBean(Transactions.class);
             }
+            if (groups.contains(Group.JOBS)) {
+                context.registerBean(JobObserver.class);
+            }
             for (Workload workload : Workload.values()) {
-                if (hasTransactions || !workload.isTransactional()) {
+                if (groups.contains(workload.group())) {
                     context.registerBean(workload.name(), workload.bean());
                 }
             }
@@ -87,6 +97,14 @@ public class NodeApplication {
     @Bean
     Recorder recorder(@Value("${node.history}") String directory, @Value("${node.source}") String source) {
         return new Recorder(Path.of(directory), source);
+    }
+
+    /** Spring Boot needs Java 21 for virtual threads. Before that, its scheduler for them starts platform threads instead. */
+    @Bean
+    @ConditionalOnProperty("spring.threads.virtual.enabled")
+    @ConditionalOnJava(value = JavaVersion.TWENTY_ONE, range = ConditionalOnJava.Range.OLDER_THAN)
+    SimpleAsyncTaskScheduler taskScheduler() {
+        return new SimpleAsyncTaskScheduler();
     }
 
     /** Earlier releases stop the node before the holder leaves. */

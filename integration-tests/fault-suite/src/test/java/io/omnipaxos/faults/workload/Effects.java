@@ -53,12 +53,18 @@ public final class Effects {
         jdbc.query(query, record);
     }
 
+    /** Records the rows of a job for one time. */
+    public static void recordRows(JdbcTemplate jdbc, String prefix, String job, long time, Recorder recorder) {
+        RowCallbackHandler record = row -> recorder.record(Kind.ROW, job, time);
+        jdbc.query("SELECT 1 FROM " + prefix + "effect WHERE subject = ? AND amount = ?", record, job, time);
+    }
+
     long increment() {
         long next = jdbc.queryForObject("SELECT total FROM " + prefix + "counter WHERE id = 2", Long.class) + 1;
         recorder.record(Kind.COUNT_ATTEMPT, COUNTER, next);
         dataSource.pass(Workload.EXCLUSIVE_COUNTER, Point.AFTER_READ);
         jdbc.update("UPDATE " + prefix + "counter SET total = ? WHERE id = 2", next);
-        insert(COUNTER, next);
+        insert(jdbc, prefix, COUNTER, next);
         dataSource.beginCompletion(Workload.EXCLUSIVE_COUNTER);
         return next;
     }
@@ -67,7 +73,7 @@ public final class Effects {
         long time = ScheduledRun.current().orElseThrow().scheduledTime().getEpochSecond();
         recorder.record(Kind.JOB_ATTEMPT, JOB, time);
         dataSource.pass(Workload.TRANSACTIONAL_JOB, Point.AFTER_READ);
-        insert(JOB, time);
+        insert(jdbc, prefix, JOB, time);
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void afterCommit() {
@@ -77,7 +83,7 @@ public final class Effects {
         dataSource.beginCompletion(Workload.TRANSACTIONAL_JOB);
     }
 
-    private void insert(String subject, long amount) {
+    static void insert(JdbcTemplate jdbc, String prefix, String subject, long amount) {
         jdbc.update("INSERT INTO " + prefix + "effect VALUES (?, ?)", subject, amount);
     }
 }

@@ -17,11 +17,10 @@ import org.springframework.transaction.annotation.Transactional;
 @Configuration(proxyBeanMethods = false)
 public class Transactions {
 
-    /** Is {@code fenced} or {@code unfenced}, and absent in a run without these workloads. */
+    /** Is {@code fenced} or {@code unfenced}, and absent in a run without aimed faults. */
     public static final String PROPERTY = "node.transactions";
 
     private static final String KEY = "'" + Effects.COUNTER + "'";
-    private static final String EVERY_SECOND = "* * * * * *";
 
     private final AimedDataSource dataSource;
     private final Effects effects;
@@ -37,7 +36,8 @@ public class Transactions {
     private static HikariDataSource pool(String url) {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url);
-        pool.setMaximumPoolSize(2);
+        pool.setMinimumIdle(2);
+        pool.setMaximumPoolSize(8);
         if (url.startsWith("jdbc:postgresql:")) {
             pool.addDataSourceProperty("prepareThreshold", "0");
         }
@@ -82,7 +82,7 @@ public class Transactions {
         }
 
         @LeaderOnly(job = Effects.JOB, rerunInterrupted = true, fenced = true)
-        @Scheduled(cron = EVERY_SECOND)
+        @Scheduled(cron = CronJobs.EVERY_SECOND)
         @Transactional
         public void run() {
             effects.insertScheduledTime();
@@ -105,7 +105,7 @@ public class Transactions {
         }
 
         @LeaderOnly(job = Effects.JOB, rerunInterrupted = true)
-        @Scheduled(cron = EVERY_SECOND)
+        @Scheduled(cron = CronJobs.EVERY_SECOND)
         @Transactional
         public void run() {
             effects.insertScheduledTime();

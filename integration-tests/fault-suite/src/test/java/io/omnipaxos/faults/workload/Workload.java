@@ -5,7 +5,7 @@ import io.omnipaxos.faults.history.Event.Kind;
 import java.util.List;
 
 /**
- * The workloads that every node runs. Each is a bean; one that implements {@link Step} is called repeatedly on its own
+ * The workloads of the nodes. Each is a bean; one that implements {@link Step} is called repeatedly on its own
  * thread. A workload makes progress when it records an event of its kind for each of its subjects.
  */
 public enum Workload {
@@ -17,7 +17,40 @@ public enum Workload {
     MAP_READS(MapReader.class, Kind.READ, MapWriter.KEYS),
     FENCED_COUNTER(FencedCounter.class, Kind.COUNT, List.of(FencedCounter.RESOURCE)),
     EXCLUSIVE_COUNTER(ExclusiveCounter.class, Kind.COUNT, List.of(Effects.COUNTER)),
-    TRANSACTIONAL_JOB(JobSampler.class, Kind.JOB_COMMIT, List.of(Effects.JOB));
+    TRANSACTIONAL_JOB(JobSampler.class, Kind.JOB_COMMIT, List.of(Effects.JOB)),
+    PARTIAL_JOBS(PartialJobs.class, Kind.CRON, List.of(PartialJobs.OF_NAME)),
+    MOVED_JOBS(MovedJobs.class, Kind.HOLD, MovedJobs.JOBS),
+    HUNG_JOBS(HungJobs.class, Kind.JOB_COMMIT, HungJobs.JOBS);
+
+    /** Workloads that a run has together. */
+    public enum Group {
+        BASIC(Kind.PROGRESS_DUE),
+        /** In all runs of the current version. */
+        JOBS(Kind.JOBS_DUE),
+        /** In runs with aimed faults. */
+        TRANSACTIONS(Kind.TRANSACTIONS_DUE),
+        /** In runs with hung jobs. */
+        TIMEOUTS(Kind.TIMEOUTS_DUE);
+
+        /** Lists the groups of a node. */
+        public static final String PROPERTY = "node.workloads";
+
+        private final Kind due;
+
+        Group(Kind due) {
+            this.due = due;
+        }
+
+        /** Returns the kind of the events that require its progress. */
+        public Kind due() {
+            return due;
+        }
+
+        /** Returns whether it uses the transaction manager of {@link Transactions}. */
+        public boolean isTransactional() {
+            return this == TRANSACTIONS || this == TIMEOUTS;
+        }
+    }
 
     /** One step of a workload. Exceptions are expected during faults, and are only logged. */
     public interface Step {
@@ -35,9 +68,13 @@ public enum Workload {
         this.subjects = subjects;
     }
 
-    /** Returns whether it belongs to {@link Transactions}, which only runs with aimed faults have. */
-    public boolean isTransactional() {
-        return this == EXCLUSIVE_COUNTER || this == TRANSACTIONAL_JOB;
+    public Group group() {
+        return switch (this) {
+            case PARTIAL_JOBS, MOVED_JOBS -> Group.JOBS;
+            case EXCLUSIVE_COUNTER, TRANSACTIONAL_JOB -> Group.TRANSACTIONS;
+            case HUNG_JOBS -> Group.TIMEOUTS;
+            default -> Group.BASIC;
+        };
     }
 
     public Class<?> bean() {

@@ -1,0 +1,111 @@
+package io.omnipaxos.faults.check;
+
+import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
+
+import io.omnipaxos.faults.history.Event;
+import io.omnipaxos.faults.history.Event.Kind;
+import io.omnipaxos.faults.history.History;
+import io.omnipaxos.faults.workload.PartialJobs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** Compares the starts that one job has observed with the times that the library reports. The job is due every second. */
+final class JobTimes {
+
+    private final History history;
+    private final String job;
+
+    private JobTimes(History history, String job) {
+        this.history = history;
+        this.job = job;
+    }
+
+    static Stream<JobTimes> of(History history) {
+        return history.of(Kind.JOB_TOKEN).map(Event::job).distinct().map(job -> new JobTimes(history, job));
+    }
+
+    /** A paused node can start its time after a successor has started later ones, so only a later time proves a fall. */
+    Stream<Violation> fallingTokens() {
+        List<Violation> violations = new ArrayList<>();
+        Event highest = null;
+        for (Event start : events(Restores.outside(history), Kind.JOB_TOKEN).toList()) {
+            if (highest == null || token(start) > token(highest)) {
+                highest = start;
+            } else if (token(start) < token(highest) && start.value() > highest.value()) {
+                violations.add(new Violation(job + " ran with a lower token after a higher one", highest, start));
+            }
+        }
+        return violations.stream();
+    }
+
+    static long token(Event start) {
+        return Long.parseLong(start.detail());
+    }
+
+    /** Finds times that are reported as missed or skipped although they started, or for a reason that cannot be true. */
+    Stream<Violation> falseReports() {
+        return Restores.between(history).flatMap(period -> {
+            Map<Long, Event> starts =
+                    events(period, Kind.CRON).collect(toMap(Event::value, start -> start, (first, again) -> first));
+            // A restored record can list times that a node reports only after the restore.
+            long first = starts.keySet().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+            return events(period, Kind.JOB_PASSED)
+                    .filter(passed -> passed.value() >= first)
+                    .flatMap(passed -> falseReport(passed, starts.get(passed.value())));
+        });
+    }
+
+    private Stream<Violation> falseReport(Event passed, Event start) {
+        if (start != null) {
+            return Stream.of(new Violation(job + " started a time that is reported as not run", start, passed));
+        }
+        // The web node holds the workers' name while both are absent, and has switched that job off.
+        boolean isImpossible = passed.detail().equals("PAUSED")
+                || (passed.detail().equals("DISABLED") && !job.equals(PartialJobs.OF_NAME));
+        return isImpossible
+                ? Stream.of(new Violation(job + " was neither paused nor switched off", passed))
+                : Stream.empty();
+    }
+
+    /** Finds times that neither started nor are reported. Is empty until the suite has asked for the accounts. */
+    Stream<Violation> unaccountedTimes() {
+        return history.of(Kind.ACCOUNTS_DUE).flatMap(due -> {
+            Set<Long> accounted = Stream.of(Kind.CRON, Kind.JOB_PASSED, Kind.JOB_UNSUCCESSFUL)
+                    .flatMap(kind -> events(history, kind))
+                    .map(Event::value)
+                    .collect(toSet());
+            List<Long> missing = Restores.between(history)
+                    .flatMap(period -> dueTimes(period, due).boxed())
+                    .filter(time -> !accounted.contains(time))
+                    .toList();
+            return missing.isEmpty()
+                    ? Stream.empty()
+                    : Stream.of(new Violation(job + " neither started nor reported the times " + missing, due));
+        });
+    }
+
+    /** Begins with the first start, because a new job has no missed past. */
+    private LongStream dueTimes(History period, Event due) {
+        LongSummaryStatistics starts =
+                events(period, Kind.CRON).mapToLong(Event::value).summaryStatistics();
+        if (!period.events().contains(due)) {
+            return LongStream.rangeClosed(starts.getMin(), starts.getMax());
+        }
+        // The history of a job that the leader lacks is written later. Until then, the job must be shown as overdue.
+        long overdueSince = events(period, Kind.JOB_OVERDUE)
+                .filter(overdue -> overdue.start() > due.end())
+                .mapToLong(Event::value)
+                .reduce(Long.MAX_VALUE, (earlier, later) -> later);
+        return LongStream.range(starts.getMin(), Math.min(due.value(), overdueSince));
+    }
+
+    private Stream<Event> events(History period, Kind kind) {
+        return period.of(kind).filter(event -> event.job().equals(job));
+    }
+}
