@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -132,6 +133,17 @@ class JobHistoryEndpointTests {
     }
 
     @Test
+    void aTimeoutIsPublished() {
+        act("run-job", "slow", null);
+
+        JobTimedOutEvent event = eventually().until(() -> notifier.timeout, Objects::nonNull);
+
+        assertThat(event.job()).isEqualTo("slow");
+        assertThat(event.scheduledTime())
+                .isEqualTo(endpoint.describeJob("jobs", "slow").lastFailure().scheduledTime());
+    }
+
+    @Test
     void mistakesAreExplained() {
         assertRefused(act("rerun-job", "tick", "2001-01-01T00:00:00Z"), 404, "not a past time of the schedule");
         assertRefused(act("rerun-job", "tick", null), 400, "time is missing");
@@ -180,6 +192,12 @@ class JobHistoryEndpointTests {
         @Scheduled(cron = "* * * * * *")
         void tick() {}
 
+        @LeaderOnly(job = "slow", timeout = "100ms")
+        @Scheduled(cron = RARELY)
+        void slow() throws InterruptedException {
+            new CountDownLatch(1).await();
+        }
+
         @LeaderOnly(job = "idle")
         @Scheduled(cron = RARELY)
         void idle() {}
@@ -191,6 +209,12 @@ class JobHistoryEndpointTests {
         final Queue<JobEvent> events = new ConcurrentLinkedQueue<>();
         final CompletableFuture<Void> release = new CompletableFuture<>();
         volatile boolean hadToken;
+        volatile JobTimedOutEvent timeout;
+
+        @EventListener
+        void timedOut(JobTimedOutEvent event) {
+            timeout = event;
+        }
 
         @EventListener
         void failed(JobFailedEvent event) {
