@@ -214,7 +214,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Other advice skips the method of the job {{ $labels.name }}
+          summary: Other advice or the scheduler skips the method of the job {{ $labels.name }}
           description: If the method is @Exclusive, the endpoint shows who holds its lock.
 
       # Adjust the limit to your longest job.

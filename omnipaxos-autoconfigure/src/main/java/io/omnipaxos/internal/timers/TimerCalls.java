@@ -6,6 +6,7 @@ import java.lang.reflect.Proxy;
 import java.util.Iterator;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
@@ -54,14 +55,20 @@ public final class TimerCalls {
     private static boolean beginsWithTimer(Iterator<StackFrame> frames, ProxyMethodInvocation invocation) {
         // Frames of reflection are hidden, so the frame above Spring's runnable is the method that it calls.
         StackFrame callee = frames.next();
+        boolean calledHere = false;
         while (frames.hasNext()) {
             StackFrame frame = frames.next();
             if (frame.getDeclaringClass() == ScheduledMethodRunnable.class) {
                 return isProxyOf(callee, invocation);
             }
             if (frame.getClassName().startsWith(REACTIVE_SUPPORT)) {
-                return true;
+                // Within a subscription, a call through the proxy is the application's, unless it starts the timer's
+                // coroutine.
+                return isProxyOf(callee, invocation)
+                        || !calledHere
+                        || KotlinDetector.isSuspendingFunction(invocation.getMethod());
             }
+            calledHere |= isProxyOf(frame, invocation);
             callee = frame;
         }
         return false;

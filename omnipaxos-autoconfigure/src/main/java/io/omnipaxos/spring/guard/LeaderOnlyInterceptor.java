@@ -128,7 +128,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
     /** Returns null if the call is skipped, and throws if it is rejected. */
     private @Nullable Admission admitOrRefuse(MethodInvocation invocation, CallObserver observer) {
-        if (isMuted(invocation, observer)) {
+        if (isMuted(invocation)) {
             return null;
         }
         String name = placeholders.apply(rules.of(invocation).name(invocation.getMethod()));
@@ -154,9 +154,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         return admission;
     }
 
-    /** A run of a job calls the same task as a timer, but has an observer. */
-    private boolean isMuted(MethodInvocation invocation, CallObserver observer) {
-        return observer == CallObserver.NONE
+    /** A run of a job calls the same task as a timer, but has an observer, as does all that the job calls. */
+    private boolean isMuted(MethodInvocation invocation) {
+        return CallObserver.CURRENT.get() == null
                 && rules.of(invocation).isScheduled(invocation.getMethod())
                 && timers.get().areMuted()
                 && TimerCalls.includes(invocation);

@@ -22,6 +22,9 @@ final class Firing implements SchedulingAwareRunnable {
     /** For how long a scheduler that has passed the task to other threads can be expected to call it. */
     private static final long LINGER_MILLIS = 500;
 
+    /** The same for the first call, whose thread may be slow to start on a busy machine. Without a call, the time is skipped. */
+    private static final long FIRST_CALL_MILLIS = 5000;
+
     private final JobTask task;
     private final Consumer<Firing> action;
     private final CompletableFuture<@Nullable Run> assignment = new CompletableFuture<>();
@@ -126,7 +129,7 @@ final class Firing implements SchedulingAwareRunnable {
                     && callers.entrySet().stream()
                             .allMatch(caller ->
                                     caller.getValue() || caller.getKey().equals(returnedOn));
-            return onOwnThread || now - quietSince >= LINGER_MILLIS;
+            return onOwnThread || now - quietSince >= (callers.isEmpty() ? FIRST_CALL_MILLIS : LINGER_MILLIS);
         }
     }
 

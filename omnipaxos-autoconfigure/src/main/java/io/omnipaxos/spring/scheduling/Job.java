@@ -13,6 +13,7 @@ import io.omnipaxos.spring.scheduling.JobWriter.Result;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,10 @@ final class Job implements JobTimer.Owner {
     private final JobReport report;
 
     private final List<JobTimer> timers = new ArrayList<>();
+
+    /** Cancelled timers whose runs still need to be followed to their end. */
+    private final List<JobTimer> retired = new ArrayList<>();
+
     private boolean awaitsFirstLeader = true;
 
     Job(
@@ -147,7 +152,7 @@ final class Job implements JobTimer.Owner {
                 environment.calls().add(LeaderOnlyCalls.Outcome.SKIPPED);
             }
         } else if (!timer.schedule().isRecorded()) {
-            Run run = timer.isOccupiedByFiring() ? null : unrecordedRun(timer);
+            Run run = timer.yieldsToFiring(tenure.now()) ? null : unrecordedRun(timer);
             if (run != null) {
                 begin(timer, run);
             }
@@ -250,9 +255,10 @@ final class Job implements JobTimer.Owner {
 
     private void followRuns() {
         timeouts.check(record());
-        for (JobTimer timer : List.copyOf(timers)) {
+        for (JobTimer timer : Stream.concat(timers.stream(), retired.stream()).toList()) {
             timer.follow(tenure, run -> begin(timer, run));
         }
+        retired.removeIf(timer -> !timer.hasFirings());
         runs.withdrawQueued(tenure);
         // A draining leader still defers the times of beans that the shutdown has cancelled.
         if (!tenure.isDraining() && !writer.isBusy() && timers.stream().anyMatch(JobTimer::isCancelled)) {
@@ -261,6 +267,7 @@ final class Job implements JobTimer.Owner {
                     .toList();
             cancelled.forEach(JobTimer::nothingClaimed);
             timers.removeAll(cancelled);
+            retired.addAll(cancelled);
         }
     }
 

@@ -27,7 +27,6 @@ final class JobJournal {
     private final boolean rerunInterrupted;
     private final JobEvents events;
     private final AtomicLongArray counts = new AtomicLongArray(Event.values().length);
-    private final OutcomeLog outcomes = new OutcomeLog();
     private final List<RunRecord> unrecorded = new ArrayList<>();
 
     JobJournal(String job, boolean rerunInterrupted, JobEvents events) {
@@ -99,7 +98,6 @@ final class JobJournal {
 
     /** @param alreadyRecorded whether a later leader has already recorded the run as interrupted */
     void ended(Claim claim, Outcome outcome, boolean alreadyRecorded) {
-        outcomes.ended(job, claim, outcome);
         switch (outcome) {
             case SUCCEEDED -> add(Event.SUCCEEDED, 1);
             case FAILED -> add(Event.FAILED, 1);

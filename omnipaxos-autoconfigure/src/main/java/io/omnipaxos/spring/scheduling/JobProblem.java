@@ -23,11 +23,10 @@ public record JobProblem(Reason reason, Instant since, Duration duration, String
         /** Another node leads and has the job. Only that node knows the cause. */
         NOT_STARTED("its leader does not start it. The log and the health details of that node have the cause"),
         /** The scheduler has no free thread. Only the leader reports this. */
-        SCHEDULER_BUSY("its scheduler has no free thread. Increase spring.task.scheduling.pool.size, or end the task"
-                + " that holds the thread"),
+        SCHEDULER_BUSY("its scheduler has no free thread. Increase spring.task.scheduling.pool.size or the scheduler's"
+                + " concurrency limit, or end the task that holds the thread"),
         /** The scheduler refuses tasks. Only the leader reports this. */
-        SCHEDULER_REJECTS("its scheduler rejects tasks. Check whether the application has shut it down, or has set a"
-                + " concurrency limit"),
+        SCHEDULER_REJECTS("its scheduler rejects tasks. Check whether the application has shut it down"),
         /** The executor of {@code @Async} has not started a run. Only the leader reports this. */
         ASYNC_QUEUED("the executor of @Async has queued or discarded its run. Give that executor more threads, and a"
                 + " rejection policy that throws"),
@@ -46,8 +45,9 @@ public record JobProblem(Reason reason, Instant since, Duration duration, String
         /** The latest run lost its node or its leadership. */
         INTERRUPTED("its last run was interrupted. Check whether its work was done, or set"
                 + " @LeaderOnly(rerunInterrupted = true)"),
-        /** Other advice did not call the method in the latest run. */
-        SKIPPED("other advice skipped its last run. If the method is @Exclusive, check who holds the lock");
+        /** Other advice or the scheduler did not call the method in the latest run. */
+        SKIPPED("other advice or its scheduler skipped its last run. If the method is @Exclusive, check who holds the"
+                + " lock. Otherwise check the scheduler's task decorator and concurrency limit");
 
         private final String text;
 

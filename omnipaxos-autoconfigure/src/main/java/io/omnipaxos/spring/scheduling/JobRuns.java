@@ -26,6 +26,7 @@ final class JobRuns {
     private final JobWriter writer;
     private final JobJournal journal;
     private final boolean rerunInterrupted;
+    private final OutcomeLog outcomes = new OutcomeLog();
 
     private final List<Run> active = new ArrayList<>();
     private final List<Run> abandoned = new ArrayList<>();
@@ -129,6 +130,7 @@ final class JobRuns {
         Throwable failure = result.failure();
         String error = failure == null ? null : FailureText.of(failure);
         if (result.isNews()) {
+            outcomes.ended(run.job(), run.claim(), outcome, error);
             journal.ended(run.claim(), outcome, superseded);
         }
         if (run.isRecorded()) {

@@ -67,6 +67,7 @@ final class JobTimer {
     private long owedSince = Schedule.NEVER;
 
     private long vacatedAt = Schedule.LONG_AGO;
+    private long firingVacatedAt = Schedule.LONG_AGO;
     private @Nullable Claim scheduled;
     private long scheduledUntil = Schedule.LONG_AGO;
     private boolean punctual;
@@ -90,7 +91,9 @@ final class JobTimer {
         this.owner = owner;
         this.task = task;
         this.registeredAt = task.clock().millis();
-        if (task.schedule().isRecorded() && executor instanceof ScheduledExecutorService ticker) {
+        if (task.schedule().isRecorded()
+                && !task.threads().runsNothing()
+                && executor instanceof ScheduledExecutorService ticker) {
             ConcurrentTaskScheduler own = new ConcurrentTaskScheduler(ticker);
             own.setClock(task.clock());
             this.timekeeper = own;
@@ -161,9 +164,20 @@ final class JobTimer {
         return !occupants.isEmpty() && !task.overlaps();
     }
 
-    /** Whether a run that Spring's timer has not started itself keeps it from starting one. */
-    boolean isOccupiedByFiring() {
-        return isOccupied() && occupants.stream().anyMatch(run -> run.isRecorded() || firings.containsKey(run));
+    /** Whether a run that Spring's timer has not started itself, or the fixed delay after it, keeps the timer from starting one. */
+    boolean yieldsToFiring(long now) {
+        return (isOccupied() && occupants.stream().anyMatch(this::hasFiring))
+                || (schedule() instanceof PeriodicSchedule periodic
+                        && periodic.fixedDelay()
+                        && !hasPassed(periodic, firingVacatedAt, now));
+    }
+
+    private boolean hasFiring(Run run) {
+        return run.isRecorded() || firings.containsKey(run);
+    }
+
+    private static boolean hasPassed(PeriodicSchedule periodic, long since, long now) {
+        return Duration.ofMillis(Math.abs(now - since)).compareTo(periodic.period()) >= 0;
     }
 
     // From a due time to a thread with a claim
@@ -242,6 +256,11 @@ final class JobTimer {
         return unstarted != null;
     }
 
+    /** Whether a run ends only when {@link #follow} sees that the scheduler is done with it. */
+    boolean hasFirings() {
+        return !firings.isEmpty();
+    }
+
     /**
      * Follows what the scheduler does with the firings.
      *
@@ -263,9 +282,9 @@ final class JobTimer {
         for (Run run : List.copyOf(firings.keySet())) {
             Firing firing = firings.get(run);
             if (firing != null && firing.isOver(now)) {
-                firings.remove(run);
                 begin.accept(run);
                 vacate(run, now);
+                firings.remove(run);
                 run.expectNoCalls();
             } else if (firing != null && !firing.holdsThread() && run.state() != State.CLAIMED) {
                 vacate(run, now);
@@ -303,9 +322,9 @@ final class JobTimer {
         if (owedSince == Schedule.NEVER && !timerIsHeld) {
             return false;
         }
-        long since = Math.abs(now - (periodic.fixedDelay() ? vacatedAt : lastUnrecorded));
-        return (!timerIsHeld && !periodic.fixedDelay())
-                || Duration.ofMillis(since).compareTo(periodic.period()) >= 0;
+        return periodic.fixedDelay()
+                ? hasPassed(periodic, vacatedAt, now)
+                : !timerIsHeld || hasPassed(periodic, lastUnrecorded, now);
     }
 
     void ranUnrecorded(Claim claim) {
@@ -332,6 +351,7 @@ final class JobTimer {
     void vacate(Run run, long now) {
         if (occupants.remove(run)) {
             vacatedAt = now;
+            firingVacatedAt = hasFiring(run) ? now : firingVacatedAt;
             scheduledUntil = run.claim().equals(scheduled) ? now : scheduledUntil;
         }
     }

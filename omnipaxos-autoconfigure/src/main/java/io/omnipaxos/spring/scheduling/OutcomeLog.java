@@ -4,12 +4,13 @@ import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the first of a series of failed or skipped runs, and the success that ends the series. Spring's error handler logs each
- * exception, but names neither the job nor its time. Guarded by the job.
+ * Logs the first of a series of failed or skipped runs, and the success that ends the series. Spring's error handler names neither
+ * the job nor its time, and never sees a failed future or an exception that a wrapper catches. Guarded by the job.
  */
 final class OutcomeLog {
 
@@ -17,7 +18,7 @@ final class OutcomeLog {
 
     private Outcome logged = Outcome.SUCCEEDED;
 
-    void ended(String job, Claim claim, Outcome outcome) {
+    void ended(String job, Claim claim, Outcome outcome, @Nullable String error) {
         if (outcome == logged) {
             return;
         }
@@ -31,7 +32,7 @@ final class OutcomeLog {
                     "The job {} did not succeed for {}: {}",
                     job,
                     Instant.ofEpochMilli(claim.scheduledAt()),
-                    reason.text());
+                    error == null ? reason.text() : reason.text() + ". Error: " + error);
         }
     }
 }

@@ -95,7 +95,7 @@ final class OverdueRule {
         }
         long pid = leader == null ? 0 : leader.pid();
         if (adopted && runningSince != Schedule.NEVER) {
-            return duringRun(timers, Math.max(runningSince, lastEnd), now, pid);
+            return duringRun(timers, latest, Math.max(runningSince, lastEnd), now, pid);
         }
         JobTimer oldest = timers.get(0);
         long due = Schedule.NEVER;
@@ -142,7 +142,8 @@ final class OverdueRule {
     }
 
     /** @param progress when the oldest unfinished run started, or when a later one ended */
-    private @Nullable Delay duringRun(List<JobTimer> timers, long progress, long now, long leader) {
+    private @Nullable Delay duringRun(
+            List<JobTimer> timers, List<RunRecord> latest, long progress, long now, long leader) {
         long queuedSince = runs.active().stream()
                 .filter(run -> run.state() == Run.State.QUEUED)
                 .mapToLong(run -> run.claim().startedAt())
@@ -153,10 +154,20 @@ final class OverdueRule {
         }
         long next = Schedule.NEVER;
         for (JobTimer timer : timers) {
-            next = Math.min(next, timeAfter(timer.schedule(), progress));
+            next = Math.min(next, timeAfter(timer.schedule(), progress + allowance(timer.schedule(), latest)));
         }
         Reason reason = tenure.isAdmitting() && writer.isFailing() ? Reason.WRITE_FAILED : Reason.STILL_RUNNING;
         return next > now ? null : new Delay(reason, next, timers.get(0), leader);
+    }
+
+    /** A fixed delay counts from the end of a run, which is expected to take as long as the recent successful ones. */
+    private static long allowance(Schedule schedule, List<RunRecord> latest) {
+        return schedule instanceof PeriodicSchedule periodic && periodic.fixedDelay()
+                ? latest.stream()
+                        .filter(run -> run.outcome() == RunRecord.Outcome.SUCCEEDED)
+                        .mapToLong(RunRecord::durationMillis)
+                        .reduce(0, Math::max)
+                : 0;
     }
 
     /** Without a cursor in the record, the next time follows from the last sign that the job was served. */

@@ -12,11 +12,17 @@ import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.support.NoOpTaskScheduler;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** What is known about the threads of a job's scheduler, which is nothing unless it is one of Spring's. */
 record SchedulerThreads(TaskScheduler scheduler) {
+
+    /** Whether the application has turned scheduling off. Such a scheduler cancels every timer. */
+    boolean runsNothing() {
+        return scheduler instanceof NoOpTaskScheduler;
+    }
 
     /** Whether the scheduler has started the calling thread for one task. It could also have passed the task to a pool. */
     boolean endsWithTask() {

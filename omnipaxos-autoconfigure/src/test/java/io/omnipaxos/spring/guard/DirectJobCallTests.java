@@ -87,6 +87,15 @@ class DirectJobCallTests {
                         .hasMessageContaining("Jobs.count()"));
     }
 
+    @Test
+    void callDuringTheSubscriptionOfAnotherScheduledMethodIsDirect(CapturedOutput output) {
+        follower.withBean(ReactiveCaller.class).run(context -> {
+            fireTimers(context);
+
+            assertThat(output).contains(WARNING + " Jobs.run()", WARNING + " Jobs.reactive()");
+        });
+    }
+
     private static void fireTimers(ApplicationContext context) {
         context.getBean(ScheduledTaskHolder.class)
                 .getScheduledTasks()
@@ -130,6 +139,14 @@ class DirectJobCallTests {
         @Scheduled(cron = "@daily")
         int count() {
             return jobs.count();
+        }
+    }
+
+    record ReactiveCaller(Jobs jobs) {
+
+        @Scheduled(cron = "@daily")
+        Mono<Void> both() {
+            return Mono.fromRunnable(jobs::run).then(Mono.defer(jobs::reactive));
         }
     }
 

@@ -32,6 +32,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.support.NoOpTaskScheduler;
 
 /** Jobs that do not run on a real node. {@link JobPromiseTests} has all causes in virtual time. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -71,6 +72,15 @@ class JobProblemTests {
             assertThat(awaitProblem(context, Reason.SCHEDULER_REJECTS).declared())
                     .isTrue();
         });
+    }
+
+    @Test
+    void aNodeWhoseSchedulerDoesNothingDeclaresNoJob() {
+        node().withUserConfiguration(Scheduling.class)
+                .withBean("billing", Billing.class)
+                .withBean(NoOpTaskScheduler.class)
+                .run(context ->
+                        assertThat(context.getBean(ScheduledJobs.class).all()).noneMatch(JobStatus::declared));
     }
 
     @Test

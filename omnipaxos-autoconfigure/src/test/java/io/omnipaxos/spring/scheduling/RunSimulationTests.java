@@ -3,6 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.scheduling.SimulatedCluster.Started;
@@ -14,8 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Schedulers that wrap their tasks, and nodes without a leader, in virtual time. */
 class RunSimulationTests {
@@ -166,6 +171,89 @@ class RunSimulationTests {
 
         assertThat(cluster.times()).containsExactly("00:01:00");
         assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRunEndsAlthoughItsTimerIsCancelledMeanwhile(boolean beanIsReplaced) {
+        node.cron(MINUTELY).work = () -> {
+            node.work = () -> {};
+            node.cancelTimers();
+            if (beanIsReplaced) {
+                node.cron(MINUTELY);
+            }
+            cluster.pass("5s");
+        };
+
+        cluster.elect(node);
+        cluster.pass("100s");
+
+        assertThat(outcomes()).hasSize(beanIsReplaced ? 2 : 1).containsOnly(Outcome.SUCCEEDED);
+        assertThat(node.drain()).isDone();
+    }
+
+    @Test
+    void aThreadThatStartsSecondsLateDoesNotCountAsASkip() {
+        List<Runnable> passedOn = new ArrayList<>();
+        node.cron(MINUTELY).wrapper = passedOn::add;
+        cluster.elect(node);
+        cluster.pass("34s");
+
+        passedOn.get(0).run();
+        cluster.pass("2s");
+
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
+        assertThat(node.jobs.count(JOB, ScheduledJobs.Event.SKIPPED)).isZero();
+    }
+
+    @Test
+    void aShortDelayAlsoFollowsTheRunThatWasMadeUpAfterTheFirstElection() {
+        node.fixedDelay(Duration.ofSeconds(9));
+        cluster.pass("7s");
+
+        cluster.elect(node);
+        cluster.pass("22s");
+
+        assertThat(cluster.starts()).containsExactly("00:00:38", "00:00:49", "00:00:58");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aFailureThatReachesNoErrorHandlerIsLogged(CapturedOutput output) {
+        node.cron(MINUTELY).wrapper = RunSimulationTests::forThreeTenants;
+        node.work = () -> {
+            throw new IllegalStateException("no stock");
+        };
+
+        cluster.elect(node);
+        cluster.pass("35s");
+
+        assertThat(output.getAll().lines())
+                .anyMatch(line -> line.contains("did not succeed") && line.contains("no stock"));
+    }
+
+    @Test
+    void aFixedDelayIsNotLateWhileItsRunLastsAsLongAsUsual() {
+        node.fixedDelay(MINUTE).work = () -> cluster.pass("10m");
+        cluster.elect(node);
+        cluster.pass("5s");
+        // Durations count real time, so the result needs a correction.
+        JobCommand tenMinutes =
+                new JobCommand.Finish(cluster.record().runs().get(0).id(), Outcome.SUCCEEDED, 600_000, null, false);
+        JobService.append(node.log, JOB, tenMinutes).join();
+        List<JobProblem> problems = new ArrayList<>();
+        node.work = () -> {
+            node.work = () -> {};
+            for (String time : List.of("10m", "3m")) {
+                cluster.pass(time);
+                problems.add(node.jobs.find(JOB).orElseThrow().problem());
+            }
+        };
+
+        cluster.pass("15m");
+
+        assertThat(problems.get(0)).isNull();
+        assertThat(problems.get(1).reason()).isEqualTo(JobProblem.Reason.STILL_RUNNING);
     }
 
     private static void forThreeTenants(Runnable task) {

@@ -51,6 +51,7 @@ final class SimulatedNode implements Leadership {
     private static final ClockReading NOW = new ClockReading(0, 0);
 
     final long pid;
+    final ServiceLog log;
     final ScheduledJobs jobs;
     Duration clockOffset = Duration.ZERO;
     Supplier<Fault> faults = () -> Fault.NONE;
@@ -92,7 +93,7 @@ final class SimulatedNode implements Leadership {
         this.cluster = cluster;
         this.pid = pid;
         this.admissions = new Admissions(() -> NOW, () -> Admissions.refusal(pid, null), new Renewal());
-        ServiceLog log = stub(ServiceLog.class, (method, arguments) -> switch (method) {
+        this.log = stub(ServiceLog.class, (method, arguments) -> switch (method) {
             case "append" -> append((byte[]) arguments[1]);
             case "readBarrier" -> CompletableFuture.completedFuture(0L);
             default -> cluster.featureLevel;
