@@ -3,6 +3,7 @@ package io.omnipaxos.spring.scheduling;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Trigger;
@@ -27,6 +28,9 @@ final class JobPlanner {
     /** A leader that has the job can fail this long after a time without having claimed or deferred it. */
     private static final long WITNESS_MARGIN_MILLIS = 10_000;
 
+    /** After a write that blames the scheduler, a free thread has this long to claim the next time. */
+    private static final long CLAIM_WINDOW_MILLIS = 500;
+
     private final JobOptions options;
     private final JobEnvironment environment;
     private final JobLeadership tenure;
@@ -36,6 +40,9 @@ final class JobPlanner {
     private final List<JobTimer> timers;
     private final FormerSchedules former;
     private final OtherLeaders otherLeaders;
+
+    private boolean blamedScheduler;
+    private long blamedSchedulerAt = Schedule.LONG_AGO;
 
     JobPlanner(
             JobOptions options,
@@ -92,6 +99,13 @@ final class JobPlanner {
         if (record.turn().token() != tenure.token()) {
             return false;
         }
+        if (blamedScheduler) {
+            blamedScheduler = false;
+            blamedSchedulerAt = tenure.now();
+        }
+        // If a write takes longer than the interval, each time would otherwise be passed over before it could be
+        // claimed.
+        boolean awaitsClaim = Math.abs(tenure.now() - blamedSchedulerAt) < CLAIM_WINDOW_MILLIS;
         for (Other schedule : former.of(record)) {
             Adjustment adjustment = former.adjustment(schedule, context(record, schedule.record()));
             if (adjustment != null) {
@@ -106,12 +120,18 @@ final class JobPlanner {
             }
             Adjustment adjustment =
                     timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
-            if (adjustment != null) {
+            if (adjustment != null && !(awaitsClaim && blamesScheduler(adjustment))) {
+                blamedScheduler = blamesScheduler(adjustment);
                 advance(schedule, timer.schedule().nextTime(schedule), adjustment);
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean blamesScheduler(Adjustment adjustment) {
+        PassedTimes passed = adjustment.passed();
+        return passed != null && passed.reason() == PassedTimes.Reason.SCHEDULER_BUSY;
     }
 
     private void advance(ScheduleRecord schedule, long nextTime, Adjustment adjustment) {

@@ -62,6 +62,7 @@ final class SimulatedNode implements Leadership {
     boolean asynchronous;
     boolean overlaps;
     boolean schedulerRejects;
+    boolean threadBusy;
 
     private final SimulatedCluster cluster;
     private final Admissions admissions;
@@ -70,7 +71,6 @@ final class SimulatedNode implements Leadership {
     private final List<byte[]> lateCommands = new ArrayList<>();
     private final List<Runnable> stalledCommands = new ArrayList<>();
     private Ballot ballot = Ballot.NONE;
-    private boolean threadBusy;
 
     private final Clock clock = new Clock() {
         @Override
@@ -260,6 +260,13 @@ final class SimulatedNode implements Leadership {
         return fault == Fault.NONE
                 ? CompletableFuture.completedFuture(new Committed(1, result))
                 : CompletableFuture.failedFuture(new AppendException(AppendException.Outcome.UNKNOWN, "simulated"));
+    }
+
+    /** Commits one command, and leaves those that it causes stalled. */
+    void commitOldestStalled() {
+        if (!stalledCommands.isEmpty()) {
+            stalledCommands.remove(0).run();
+        }
     }
 
     void commitStalled() {

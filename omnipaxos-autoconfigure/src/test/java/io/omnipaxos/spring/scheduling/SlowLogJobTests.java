@@ -1,0 +1,33 @@
+package io.omnipaxos.spring.scheduling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Jobs on a log whose writes take longer than their interval, in virtual time. */
+class SlowLogJobTests {
+
+    @Test
+    void aJobKeepsRunningAlthoughEachWriteOutlastsItsInterval() {
+        SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:00Z", Duration.ofMillis(250));
+        cluster.featureLevel = 3;
+        SimulatedNode node = cluster.node().cron("* * * * * *");
+        cluster.elect(node);
+        cluster.pass("3s");
+        cluster.started.clear();
+
+        // Claims are written at once, because the simulated scheduler thread cannot wait.
+        node.faults = () -> node.threadBusy ? Fault.NONE : Fault.STALLED;
+        node.schedulerRejects = true;
+        cluster.pass("3s");
+        node.schedulerRejects = false;
+        for (int write = 0; write < 20; write++) {
+            cluster.pass("1.5s");
+            node.commitOldestStalled();
+        }
+
+        assertThat(cluster.started).hasSizeGreaterThanOrEqualTo(10);
+    }
+}
