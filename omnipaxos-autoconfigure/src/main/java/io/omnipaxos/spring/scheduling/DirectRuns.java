@@ -12,7 +12,6 @@ import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.Turn;
-import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.guard.LeaderOnlyRules;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.lang.reflect.Method;
@@ -20,11 +19,11 @@ import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,6 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -70,20 +68,13 @@ final class DirectRuns implements JobRunner {
                         method -> rules.otherwise(type, method) != null && TimerCalls.isScheduled(method);
                 for (Method method : MethodIntrospector.selectMethods(type, isJob)) {
                     String leadership = new LeadershipNames(beans).resolve(rules.name(type, method));
-                    jobs.putIfAbsent(name(bean, type, method), new Target(bean, method, leadership));
+                    String name = JobMethod.of(bean, type, method, new EmbeddedValueResolver(beans))
+                            .name();
+                    jobs.putIfAbsent(name, new Target(bean, method, leadership));
                 }
             }
         }
         return jobs;
-    }
-
-    private String name(String bean, Class<?> type, Method method) {
-        LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
-        if (annotation == null) {
-            annotation = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class));
-        }
-        String stated = new EmbeddedValueResolver(beans).resolveStringValue(annotation.job());
-        return stated == null || stated.isBlank() ? bean + "." + method.getName() : stated.strip();
     }
 
     @Override
@@ -108,12 +99,11 @@ final class DirectRuns implements JobRunner {
         try (admission) {
             Run run = complete(job + " (" + scope + ")", scheduledTime, task, admission);
             Run.Result ended = run.report(leadership.holdsLease(admission.fencingToken()));
-            // Spring's task wraps a checked exception.
-            return result.apply(
-                    ended.outcome(),
-                    ended.failure() instanceof UndeclaredThrowableException wrapper
-                            ? wrapper.getCause()
-                            : ended.failure());
+            // Spring's task wraps a checked exception, and a future wraps any.
+            Throwable failure = ended.failure();
+            boolean isWrapper =
+                    failure instanceof UndeclaredThrowableException || failure instanceof CompletionException;
+            return result.apply(ended.outcome(), failure != null && isWrapper ? failure.getCause() : failure);
         }
     }
 

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.event.ApplicationContextEvent;
@@ -177,18 +176,12 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         if (owner == null || rules.otherwise(type, method) == null || isPrototype(owner)) {
             return null;
         }
-        LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
-        if (annotation == null) {
-            annotation = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class));
-        }
-        String stated = resolve(annotation.job());
-        String name = stated.isEmpty()
-                ? (ScopedProxyUtils.isScopedTarget(owner) ? ScopedProxyUtils.getOriginalBeanName(owner) : owner) + "."
-                        + method.getName()
-                : stated;
-        if (!stated.isEmpty() && !JOB_NAME.matcher(stated).matches()) {
+        JobMethod declared = JobMethod.of(owner, type, method, resolver);
+        LeaderOnly annotation = declared.annotation();
+        String name = declared.name();
+        if (declared.hasStatedName() && !JOB_NAME.matcher(name).matches()) {
             throw fault(
-                    "The job name '" + stated + "' of " + method + " is invalid.",
+                    "The job name '" + name + "' of " + method + " is invalid.",
                     "Use up to 200 letters, digits and the characters . _ - : $ #");
         }
         Owner first;
@@ -208,12 +201,12 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                     new DeclaredTimeouts((ConfigurableBeanFactory) Objects.requireNonNull(beanFactory))
                             .of(type, method));
         }
-        if (stated.isEmpty()) {
+        if (!declared.hasStatedName()) {
             logger.warn("Runs of " + method + " are not recorded for a second instance of the bean '" + owner + "'");
             return null;
         }
         throw fault(
-                "The job name '" + stated + "' is used by " + first.method() + " and by " + method + " of the bean '"
+                "The job name '" + name + "' is used by " + first.method() + " and by " + method + " of the bean '"
                         + owner + "'.",
                 "Give each scheduled method its own name, or remove the attribute job to derive one from the bean's name.");
     }

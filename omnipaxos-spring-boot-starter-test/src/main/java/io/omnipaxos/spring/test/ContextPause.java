@@ -2,6 +2,9 @@ package io.omnipaxos.spring.test;
 
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Mode;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Storage;
 import io.omnipaxos.spring.node.BeanLeadership;
 import io.omnipaxos.spring.node.NodeCandidacy;
 import io.omnipaxos.spring.scheduling.JobStatus;
@@ -64,6 +67,11 @@ final class ContextPause implements SmartLifecycle, ApplicationListener<Applicat
                 .filter(name ->
                         names.find(name).filter(named -> named.isLeader()).isPresent())
                 .toList();
+        // The cache closes a paused context without resuming it, so a stored pause would never end.
+        OmniPaxosProperties properties = context.getBean(OmniPaxosProperties.class);
+        if (properties.mode() != Mode.EMBEDDED || properties.storage().type() != Storage.Type.MEMORY) {
+            return;
+        }
         context.getBeanProvider(ScheduledJobs.class).ifUnique(jobs -> {
             pausedJobs = jobs.all().stream()
                     .filter(job -> job.recorded() && !job.paused())

@@ -11,6 +11,7 @@ import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -28,6 +30,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
@@ -115,6 +120,31 @@ class ScheduledJobsUnderTestTests {
             assertThat(wasPaused).isTrue();
             assertThat(jobs.all()).noneMatch(JobStatus::paused);
             testJobs.run("report", Instant.EPOCH).assertSucceeded();
+        }
+    }
+
+    @Nested
+    @DirtiesContext
+    class WithALogThatOutlivesTheContext {
+
+        @TempDir
+        static Path directory;
+
+        @DynamicPropertySource
+        static void storage(DynamicPropertyRegistry properties) {
+            properties.add("omnipaxos.storage.type", () -> "file");
+            properties.add("omnipaxos.storage.directory", directory::toString);
+        }
+
+        /** The cache closes a paused context without resuming it. */
+        @Test
+        void pausedContextLeavesNoPauseBehind(
+                @Autowired ConfigurableApplicationContext context, @Autowired ScheduledJobs jobs) {
+            await().until(() -> jobs.find("bill").orElseThrow().recorded());
+
+            context.pause();
+
+            assertThat(jobs.all()).noneMatch(JobStatus::paused);
         }
     }
 

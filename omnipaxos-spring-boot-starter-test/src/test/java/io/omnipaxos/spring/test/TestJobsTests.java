@@ -94,6 +94,16 @@ class TestJobsTests {
     }
 
     @Test
+    void returnsTheFailureOfAFuture() {
+        leadership.elect();
+
+        JobResult result = jobs.run("billing.future", DUE);
+
+        assertThat(result.outcome()).isEqualTo(Outcome.FAILED);
+        assertThat(result.failure()).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
     void waitsForAnAsynchronousJob() {
         long token = leadership.elect().fencingToken();
 
@@ -132,7 +142,8 @@ class TestJobsTests {
     void listsTheKnownNamesForAnUnknownOne() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> jobs.run("billing.everywhere", DUE))
-                .withMessageContaining("[billing.async, billing.bill, billing.count, billing.exclusive, nightly]");
+                .withMessageContaining(
+                        "[billing.async, billing.bill, billing.count, billing.exclusive, billing.future, nightly]");
     }
 
     /** The repetition shows that the times of one test do not count in the next. */
@@ -195,6 +206,14 @@ class TestJobsTests {
         @Scheduled(cron = "@daily")
         void async() throws Exception {
             count();
+        }
+
+        @LeaderOnly
+        @Scheduled(cron = "@daily")
+        CompletableFuture<Void> future() {
+            return CompletableFuture.runAsync(() -> {
+                throw new IllegalStateException("no stock");
+            });
         }
 
         @LeaderOnly(name = "reports", job = "${job.name}")
