@@ -116,13 +116,16 @@ public final class Cluster implements AutoCloseable {
             node.set(Group.PROPERTY, groups.stream().map(Group::name).collect(Collectors.joining(",")));
             node.set("node.history", history);
             node.set("node.aims", directory);
-            node.set("omnipaxos.fencing.table-name", database.tables().prefix() + "fence");
             node.set("node.table-prefix", database.tables().prefix());
             node.set("spring.application.name", "fault-suite");
             node.set("spring.main.banner-mode", "off");
             node.set("spring.datasource.hikari.maximum-pool-size", 4);
             // Often enough that restarted nodes need a snapshot.
             node.set("omnipaxos.storage.snapshot-after-entries", 300);
+        }
+        if (groups.stream().anyMatch(Group::isTransactional)) {
+            // Recorded releases reject this property.
+            set("omnipaxos.fencing.table-name", database.tables().prefix() + "fence");
         }
         if (target == Target.EMBEDDED) {
             configureEmbeddedMode();
