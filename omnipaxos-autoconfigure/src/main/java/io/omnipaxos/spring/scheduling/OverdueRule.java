@@ -93,6 +93,14 @@ final class OverdueRule {
                 waitingSince = start >= waitingSince ? Schedule.NEVER : waitingSince;
             }
         }
+        // The record drops the oldest of many overlapping runs.
+        for (Run run : runs.active()) {
+            if (runningSince != Schedule.NEVER
+                    && run.state() == Run.State.RUNNING
+                    && tenure.admits(run.id().token())) {
+                runningSince = Math.min(runningSince, run.claim().startedAt());
+            }
+        }
         long pid = leader == null ? 0 : leader.pid();
         if (adopted && runningSince != Schedule.NEVER) {
             return duringRun(timers, latest, Math.max(runningSince, lastEnd), now, pid);

@@ -7,6 +7,7 @@ import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.spring.guard.CallObserver;
 import io.omnipaxos.spring.scheduling.SimulatedCluster.Started;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;
@@ -254,6 +255,21 @@ class RunSimulationTests {
 
         assertThat(problems.get(0)).isNull();
         assertThat(problems.get(1).reason()).isEqualTo(JobProblem.Reason.STILL_RUNNING);
+    }
+
+    /** The record keeps only the latest 100 of them, which alone would never reach the threshold of the alert. */
+    @Test
+    void overlappingRunsThatAllHangAreLateSinceTheFirst() {
+        node.overlaps = true;
+        // As the guard does for a future that never completes.
+        node.cron("* * * * * *").work = () -> CallObserver.CURRENT.get().admit();
+
+        cluster.elect(node);
+        cluster.pass("200s");
+
+        JobProblem problem = node.jobs.find(JOB).orElseThrow().problem();
+        assertThat(problem.reason()).isEqualTo(JobProblem.Reason.STILL_RUNNING);
+        assertThat(problem.duration()).isGreaterThan(Duration.ofMinutes(3));
     }
 
     private static void forThreeTenants(Runnable task) {
