@@ -22,7 +22,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,7 +69,7 @@ final class JobCodec {
     /** The recurring texts of a snapshot. Each is written as its 32-bit number, which the text follows the first time. */
     private static final class Texts {
 
-        private final Map<String, Integer> written = new HashMap<>();
+        private final Map<String, Integer> written = new TreeMap<>();
         private final List<String> read = new ArrayList<>();
 
         void write(String text, DataOutput out) throws IOException {
