@@ -148,7 +148,6 @@ final class CronSchedule implements Schedule {
     }
 
     private Adjustment pass(ScheduleRecord record, long until, Reason reason, Context context) {
-        return new Adjustment(
-                until, 0, times.passed(record, until, reason, context.shared().get()::belongsToOther));
+        return times.pass(record, until, reason, context.shared().get());
     }
 }

@@ -6,11 +6,11 @@ import static io.omnipaxos.spring.scheduling.Schedule.NEVER;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.ScheduleRecord;
+import io.omnipaxos.spring.scheduling.Schedule.Adjustment;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -105,19 +105,19 @@ final class CronTimes {
     }
 
     /**
-     * Describes the unstarted times from the cursor up to a limit.
-     *
-     * @param excluded the times that another schedule accounts for
-     * @return null if there are none
+     * Passes over the unstarted times from the cursor up to a limit. Stops before a time that has started, because an operator can
+     * rerun each time within the resulting range.
      */
-    @Nullable
-    PassedTimes passed(ScheduleRecord record, long until, Reason reason, LongPredicate excluded) {
+    Adjustment pass(ScheduleRecord record, long limit, Reason reason, SharedTimes shared) {
         long first = NEVER;
         long last = LONG_AGO;
         long count = 0;
         long time = firstUnstarted(record, record.cursor());
+        long until = Math.min(limit, shared.nextStartedRange(time) - 1);
         for (int seen = 0; time <= until && seen < MAX_COUNTED; seen++, time = firstUnstarted(record, time)) {
-            if (!excluded.test(time)) {
+            if (shared.hasStarted(time)) {
+                until = count > 0 ? time - 1 : until;
+            } else if (!shared.awaitsOther(time)) {
                 first = Math.min(first, time);
                 last = time;
                 count++;
@@ -127,6 +127,6 @@ final class CronTimes {
             last = latest(time - 1, until);
             count += 1 + Math.round((double) count * (last - time) / (time - first));
         }
-        return count == 0 ? null : new PassedTimes(first, last, count, reason);
+        return new Adjustment(until, 0, count == 0 ? null : new PassedTimes(first, last, count, reason));
     }
 }

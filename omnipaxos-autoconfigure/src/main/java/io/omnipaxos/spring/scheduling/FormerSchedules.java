@@ -132,11 +132,8 @@ final class FormerSchedules {
             reason = context.missedBecause(time);
             until = context.sameReasonUntil(time, Math.min(until, missedUntil));
         }
-        return new Adjustment(
-                until,
-                0,
-                former.times()
-                        .passed(former.record(), until, reason, context.shared().get()::belongsToOther));
+        return former.times()
+                .pass(former.record(), until, reason, context.shared().get());
     }
 
     static long nextTime(Other former) {

@@ -51,7 +51,7 @@ final class JobAdoption {
     private final List<JobTimer> timers;
     private boolean timersChanged;
 
-    /** The token of the last adoption that was written, whatever became of it. */
+    /** The token of the last adoption that was written, unless it was refused. */
     private long ownToken;
 
     /** Whether all runs of other tokens were seen to be over since that adoption. */
@@ -148,19 +148,21 @@ final class JobAdoption {
                         journal.adopted(record, token);
                     } else {
                         timersChanged = true;
+                        ownToken = result == Result.REFUSED ? 0 : ownToken;
                     }
                 });
         return true;
     }
 
+    /** A name and the cluster's leader can have the same number, so the record's turn must also be one of this node. */
     private boolean isAdopted(JobRecord record) {
-        return ownToken == tenure.token() && record.turn().token() == ownToken;
+        return ownToken == tenure.token() && record.turn().token() == ownToken && writer.hasIssued(record.turn());
     }
 
-    /** A name and the cluster's leader can have the same number. */
     private boolean needsHigherToken(JobRecord record) {
         long highest = highestToken(record);
-        return highest > tenure.token() || (highest == tenure.token() && highest != ownToken);
+        boolean isOwn = record.turn().token() == highest ? isAdopted(record) : highest == ownToken;
+        return highest > tenure.token() || (highest == tenure.token() && !isOwn);
     }
 
     /** Release 0.3.0 also adopts with a lower token. */
@@ -173,7 +175,7 @@ final class JobAdoption {
     /** An adoption records all unfinished runs as interrupted, without a duration. */
     private boolean isRunningElsewhere(JobRecord record) {
         return record.runs().stream()
-                .filter(run -> run.id().token() != tenure.token())
+                .filter(run -> run.id().token() != tenure.token() || run.claim().node() != tenure.pid())
                 .filter(run -> run.isRunning() || (run.outcome() == Outcome.INTERRUPTED && run.durationMillis() < 0))
                 .anyMatch(run -> liveTokens.isLive(
                         run.id().token(), holder -> holder == run.claim().node(), tenure.now()));

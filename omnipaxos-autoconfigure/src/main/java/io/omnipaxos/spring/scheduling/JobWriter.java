@@ -51,6 +51,11 @@ final class JobWriter {
         return new Turn(token, ++sequence);
     }
 
+    /** Whether this writer has reached the sequence of a turn. */
+    boolean hasIssued(Turn turn) {
+        return turn.sequence() <= sequence;
+    }
+
     /** @param then called with the job's lock */
     void write(JobCommand command, Consumer<Result> then) {
         busy = true;

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.ScheduleRecord;
+import io.omnipaxos.service.job.StartedTimes;
 import java.util.List;
 
 /**
@@ -23,12 +24,20 @@ record SharedTimes(JobRecord job, List<Other> others) {
                                 run -> run.claim().isScheduled() && run.claim().scheduledAt() == time);
     }
 
-    /** Whether another schedule has started the time, or has yet to reach it. */
-    boolean belongsToOther(long time) {
-        return hasStarted(time)
-                || others.stream()
-                        .anyMatch(other -> other.record().cursor() < time
-                                && time <= other.until()
-                                && other.times().includes(time));
+    /** Whether another schedule has the time, and has yet to reach it. */
+    boolean awaitsOther(long time) {
+        return others.stream()
+                .anyMatch(other -> other.record().cursor() < time
+                        && time <= other.until()
+                        && other.times().includes(time));
+    }
+
+    /** Where the first range of started times after a time begins, in any schedule of the job. */
+    long nextStartedRange(long time) {
+        return job.schedules().stream()
+                .flatMap(schedule -> schedule.started().ranges().stream())
+                .mapToLong(StartedTimes.Range::first)
+                .filter(first -> first > time)
+                .reduce(Schedule.NEVER, Math::min);
     }
 }

@@ -29,6 +29,7 @@ final class SimulatedCluster {
     long appends;
     SimulatedNode leader;
     Runnable afterTick = () -> {};
+    Runnable afterApply = () -> {};
     SimulatedNode holder;
     int renewals;
 
@@ -129,7 +130,9 @@ final class SimulatedCluster {
     byte[] apply(byte[] command) {
         appends++;
         ((FeatureLevelAware) machine).setFeatureLevel(featureLevel);
-        return machine.apply(++index, new Command(new ProposalId(1, 1, index), index, 0, command));
+        byte[] result = machine.apply(++index, new Command(new ProposalId(1, 1, index), index, 0, command));
+        afterApply.run();
+        return result;
     }
 
     JobRecord record() {

@@ -58,6 +58,7 @@ final class SimulatedNode implements Leadership {
     Runnable work = () -> {};
     JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false);
     Consumer<Runnable> wrapper = Runnable::run;
+    Duration drainTimeout = Duration.ofSeconds(10);
     boolean frozen;
     boolean asynchronous;
     boolean overlaps;
@@ -146,7 +147,8 @@ final class SimulatedNode implements Leadership {
     }
 
     SimulatedNode named() {
-        options = new JobOptions(options.name(), "name", options.catchUp(), options.rerunInterrupted());
+        options = new JobOptions(
+                options.name(), "name", options.catchUp(), options.rerunInterrupted(), options.timeout());
         return this;
     }
 
@@ -352,7 +354,7 @@ final class SimulatedNode implements Leadership {
 
         @Override
         public Duration drainTimeout() {
-            return Duration.ofSeconds(10);
+            return drainTimeout;
         }
     }
 

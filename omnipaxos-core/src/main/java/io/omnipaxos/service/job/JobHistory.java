@@ -44,12 +44,12 @@ final class JobHistory {
     }
 
     /** Adds times, or extends the schedule's latest range with them. Skipped times never displace missed ones. */
-    static void addPassed(List<PassedTimes> passed, PassedTimes added, ScheduleRecord schedule) {
+    static void addPassed(List<PassedTimes> passed, PassedTimes added, ScheduleRecord schedule, JobRecord job) {
         PassedTimes previous = passed.stream()
                 .filter(times -> times.schedule().equals(schedule.key()))
                 .reduce((earlier, later) -> later)
                 .orElse(null);
-        if (previous != null && continues(previous, added, schedule)) {
+        if (previous != null && schedule.cron() && continues(previous, added, job)) {
             passed.remove(previous);
             passed.add(new PassedTimes(
                     previous.first(), added.last(), previous.count() + added.count(), added.reason(), schedule.key()));
@@ -64,11 +64,12 @@ final class JobHistory {
         }
     }
 
-    private static boolean continues(PassedTimes previous, PassedTimes added, ScheduleRecord schedule) {
-        return schedule.cron()
-                && previous.reason() == added.reason()
+    /** Each time within a range can be rerun, so a range must not grow over a time that any schedule has started. */
+    private static boolean continues(PassedTimes previous, PassedTimes added, JobRecord job) {
+        return previous.reason() == added.reason()
                 && previous.last() < added.first()
-                && schedule.started().ranges().stream()
+                && job.schedules().stream()
+                        .flatMap(schedule -> schedule.started().ranges().stream())
                         .noneMatch(range -> range.last() > previous.last() && range.first() < added.first());
     }
 

@@ -98,7 +98,7 @@ public record JobRecord(
             return RerunState.SUCCEEDED;
         } else if (own.stream().anyMatch(RunRecord::isRunning)) {
             return RerunState.RUNNING;
-        } else if (requestedReruns.contains(time) || own.stream().anyMatch(RunRecord::rerunPending)) {
+        } else if (requestedReruns.contains(time)) {
             return RerunState.WAITING;
         } else if (!mentions(time)) {
             return RerunState.UNKNOWN;

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class JobRules {
 
     private final JobRecord before;
+    private final boolean hasFullHistory;
     private final List<ScheduleRecord> schedules;
     private final List<RunRecord> runs;
     private final List<PassedTimes> passedTimes;
@@ -34,8 +35,9 @@ final class JobRules {
     private boolean runRequested;
     private JobRecord.Totals totals;
 
-    private JobRules(JobRecord before) {
+    private JobRules(JobRecord before, int featureLevel) {
         this.before = before;
+        this.hasFullHistory = featureLevel >= Services.OPERATIONS_LEVEL;
         this.schedules = new ArrayList<>(before.schedules());
         this.runs = new ArrayList<>(before.runs());
         this.passedTimes = new ArrayList<>(before.passedTimes());
@@ -52,8 +54,8 @@ final class JobRules {
         if (command instanceof Remove remove) {
             return record.lastSeen() == remove.lastSeen() ? JobRecord.EMPTY : null;
         }
-        JobRules rules = new JobRules(record);
-        return rules.accepts(command) ? rules.result(featureLevel) : null;
+        JobRules rules = new JobRules(record, featureLevel);
+        return rules.accepts(command) ? rules.result() : null;
     }
 
     private boolean accepts(JobCommand command) {
@@ -168,7 +170,8 @@ final class JobRules {
             return false;
         }
         StartedTimes started = schedule.cron()
-                ? schedule.started().plus(new StartedTimes.Range(Math.min(start.from() + 1, time), time))
+                ? schedule.started()
+                        .plus(new StartedTimes.Range(Math.min(start.from() + 1, time), time), hasFullHistory)
                 : schedule.started();
         replace(schedule, schedule.movedTo(start.to(), started));
         return true;
@@ -185,12 +188,16 @@ final class JobRules {
         return index >= 0;
     }
 
-    /** The time counts as started from now on, so that no schedule starts it too if its cursor moves back. */
+    /**
+     * The time counts as started from now on, so that no schedule starts it too if its cursor moves back. The request replaces an
+     * automatic rerun, which would wait for the end of a pause.
+     */
     private boolean requestRerun(long time) {
         if (before.rerunState(time) != RerunState.POSSIBLE) {
             return false;
         }
         requestedReruns.add(time);
+        runs.replaceAll(run -> run.claim().scheduledAt() == time ? run.withRerunPending(false) : run);
         schedules.replaceAll(schedule -> schedule.cron()
                 ? schedule.movedTo(schedule.cursor(), schedule.started().plusPast(time, schedule.cursor()))
                 : schedule);
@@ -243,7 +250,7 @@ final class JobRules {
         totals = totals.plus(0, 0, advance.missed(), advance.skipped());
         PassedTimes passed = advance.passed();
         if (passed != null && passed.count() > 0) {
-            JobHistory.addPassed(passedTimes, passed, schedule);
+            JobHistory.addPassed(passedTimes, passed, schedule, before);
         }
         return true;
     }
@@ -285,8 +292,8 @@ final class JobRules {
         return -1;
     }
 
-    private JobRecord result(int featureLevel) {
-        if (featureLevel < Services.OPERATIONS_LEVEL) {
+    private JobRecord result() {
+        if (!hasFullHistory) {
             JobHistory.trimRuns(runs, 0);
             return new JobRecord(turn, lastSeen, paused, runRequested, schedules, runs, totals);
         }

@@ -4,7 +4,7 @@ package io.omnipaxos.service.job;
 public enum RerunState {
     /** The time has no successful run: it failed, or it passed without a run. */
     POSSIBLE,
-    /** A rerun already waits for its start. */
+    /** An operator's rerun already waits for its start. */
     WAITING,
     /** A run for the time is in progress. */
     RUNNING,

@@ -16,6 +16,9 @@ public record StartedTimes(List<Range> ranges) {
 
     static final int MAX_RANGES = 8;
 
+    /** A closed gap hides its times from another schedule that shares them and has yet to reach them, so the latest gaps stay open. */
+    private static final int RECENT_GAPS = 3;
+
     /** The times from {@code first} to {@code last}, both included. */
     public record Range(long first, long last) {
 
@@ -43,7 +46,12 @@ public record StartedTimes(List<Range> ranges) {
     }
 
     StartedTimes plus(Range added) {
-        return plus(added, added.last());
+        return plus(added, false);
+    }
+
+    /** @param keepsRecentGaps must be false below feature level 3 */
+    StartedTimes plus(Range added, boolean keepsRecentGaps) {
+        return plus(added, added.last(), keepsRecentGaps ? RECENT_GAPS : 0);
     }
 
     /** Adds a time that lies before the schedule's cursor. */
@@ -52,10 +60,10 @@ public record StartedTimes(List<Range> ranges) {
                 .filter(range -> range.first() <= cursor)
                 .mapToLong(Range::last)
                 .reduce(time, Math::max);
-        return plus(new Range(time, time), present);
+        return plus(new Range(time, time), present, RECENT_GAPS);
     }
 
-    private StartedTimes plus(Range added, long present) {
+    private StartedTimes plus(Range added, long present, int recentGaps) {
         List<Range> all = new ArrayList<>(ranges);
         all.add(added);
         all.sort(Comparator.comparingLong(Range::first));
@@ -70,7 +78,7 @@ public record StartedTimes(List<Range> ranges) {
             }
         }
         while (merged.size() > MAX_RANGES) {
-            closeSmallestGap(merged, present);
+            closeSmallestGap(merged, present, recentGaps);
         }
         return new StartedTimes(merged);
     }
@@ -97,11 +105,13 @@ public record StartedTimes(List<Range> ranges) {
         return new StartedTimes(remaining);
     }
 
-    /** Keeps the gap after the present time open, because the next runs are in it. */
-    private static void closeSmallestGap(List<Range> ranges, long present) {
+    /** Keeps the gap after the present time open, because the next runs are in it, and the given number of gaps before it. */
+    private static void closeSmallestGap(List<Range> ranges, long present, int recentGaps) {
         int smallest = -1;
         for (int gap = 0; gap < ranges.size() - 1; gap++) {
-            if (!ranges.get(gap).contains(present) && (smallest < 0 || width(ranges, gap) < width(ranges, smallest))) {
+            boolean staysOpen = ranges.subList(gap, Math.min(ranges.size(), gap + 1 + recentGaps)).stream()
+                    .anyMatch(range -> range.contains(present));
+            if (!staysOpen && (smallest < 0 || width(ranges, gap) < width(ranges, smallest))) {
                 smallest = gap;
             }
         }

@@ -221,6 +221,22 @@ class JobHistoryTest {
         assertThat(reruns).isGreaterThan(1000);
     }
 
+    /** Another schedule that shares the skipped time may not have reached it yet. */
+    @Test
+    void theLatestSkippedTimesNeverCountAsStarted() {
+        for (int gap = 0; gap < StartedTimes.MAX_RANGES; gap++) {
+            succeed(1);
+            pass(2, Reason.PREVIOUS_RUN);
+        }
+        succeed(1);
+        pass(1, Reason.PREVIOUS_RUN);
+        long skipped = cursor();
+        succeed(1);
+
+        assertThat(record.schedule(KEY).started().contains(skipped)).isFalse();
+        assertThat(record.schedule(KEY).started().ranges()).hasSize(StartedTimes.MAX_RANGES);
+    }
+
     private void succeed(int runs) {
         for (int i = 0; i < runs; i++) {
             run(Outcome.SUCCEEDED);
