@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -138,12 +139,16 @@ class MembershipTest {
 
     /** It knows which requests of this process it has heard, and hears none twice. */
     @Test
+    @Timeout(180)
     void aNodeThatIsReadmittedMuchLaterIsConnectedAgain() throws Exception {
         Node one = node(1, SECRET, Nodes.members(1L));
         Node two = node(2, SECRET, Nodes.members(1L));
         one.transport.members(Nodes.membersAt(2, urls, 1L, 2L));
-        while (two.inbox.received.size() < 2_000) {
+        for (int received = 0; received < 2_000; ) {
             one.send(Nodes.heartbeat(1, 2, round.incrementAndGet()));
+            if (two.inbox.received.poll(100, TimeUnit.MILLISECONDS) != null) {
+                received++;
+            }
         }
         one.transport.members(Nodes.membersAt(3, Map.of(), 1L));
         await().until(() -> threadsTo("omnipaxos-1-peer-2-").isEmpty());
