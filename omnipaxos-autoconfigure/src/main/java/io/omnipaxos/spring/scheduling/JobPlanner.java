@@ -28,7 +28,7 @@ final class JobPlanner {
     /** A leader that has the job can fail this long after a time without having claimed or deferred it. */
     private static final long WITNESS_MARGIN_MILLIS = 10_000;
 
-    /** After a write that blames the scheduler, a free thread has this long to claim the next time. */
+    /** After a skip whose write took this long, results and claims have the same time to be written. */
     private static final long CLAIM_WINDOW_MILLIS = 500;
 
     private final JobOptions options;
@@ -41,8 +41,8 @@ final class JobPlanner {
     private final FormerSchedules former;
     private final OtherLeaders otherLeaders;
 
-    private boolean blamedScheduler;
-    private long blamedSchedulerAt = Schedule.LONG_AGO;
+    private long skipBegunAt = Schedule.NEVER;
+    private long slowSkipEndedAt = Schedule.LONG_AGO;
 
     JobPlanner(
             JobOptions options,
@@ -99,13 +99,13 @@ final class JobPlanner {
         if (record.turn().token() != tenure.token()) {
             return false;
         }
-        if (blamedScheduler) {
-            blamedScheduler = false;
-            blamedSchedulerAt = tenure.now();
+        if (tenure.now() - CLAIM_WINDOW_MILLIS >= skipBegunAt) {
+            slowSkipEndedAt = tenure.now();
         }
+        skipBegunAt = Schedule.NEVER;
         // If a write takes longer than the interval, each time would otherwise be passed over before it could be
         // claimed.
-        boolean awaitsClaim = Math.abs(tenure.now() - blamedSchedulerAt) < CLAIM_WINDOW_MILLIS;
+        boolean awaitsClaim = Math.abs(tenure.now() - slowSkipEndedAt) < CLAIM_WINDOW_MILLIS;
         for (Other schedule : former.of(record)) {
             Adjustment adjustment = former.adjustment(schedule, context(record, schedule.record()));
             if (adjustment != null) {
@@ -120,8 +120,8 @@ final class JobPlanner {
             }
             Adjustment adjustment =
                     timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
-            if (adjustment != null && !(awaitsClaim && blamesScheduler(adjustment))) {
-                blamedScheduler = blamesScheduler(adjustment);
+            if (adjustment != null && !(awaitsClaim && skipsForDelay(adjustment))) {
+                skipBegunAt = skipsForDelay(adjustment) ? tenure.now() : Schedule.NEVER;
                 advance(schedule, timer.schedule().nextTime(schedule), adjustment);
                 return true;
             }
@@ -129,9 +129,11 @@ final class JobPlanner {
         return false;
     }
 
-    private static boolean blamesScheduler(Adjustment adjustment) {
+    private static boolean skipsForDelay(Adjustment adjustment) {
         PassedTimes passed = adjustment.passed();
-        return passed != null && passed.reason() == PassedTimes.Reason.SCHEDULER_BUSY;
+        return passed != null
+                && (passed.reason() == PassedTimes.Reason.SCHEDULER_BUSY
+                        || passed.reason() == PassedTimes.Reason.PREVIOUS_RUN);
     }
 
     private void advance(ScheduleRecord schedule, long nextTime, Adjustment adjustment) {

@@ -30,4 +30,26 @@ class SlowLogJobTests {
 
         assertThat(cluster.started).hasSizeGreaterThanOrEqualTo(10);
     }
+
+    @Test
+    void skipsDoNotKeepTheResultOfARunFromBeingWritten() {
+        SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:00Z", Duration.ofMillis(250));
+        cluster.featureLevel = 3;
+        SimulatedNode node = cluster.node().cron("* * * * * *");
+        node.work = () -> {
+            node.work = () -> {};
+            node.faults = () -> Fault.STALLED;
+            cluster.pass("1.5s");
+        };
+        cluster.elect(node);
+        cluster.pass("3s");
+
+        node.faults = () -> node.threadBusy ? Fault.NONE : Fault.STALLED;
+        for (int write = 0; write < 20; write++) {
+            cluster.pass("1.5s");
+            node.commitOldestStalled();
+        }
+
+        assertThat(cluster.started).hasSizeGreaterThanOrEqualTo(5);
+    }
 }
