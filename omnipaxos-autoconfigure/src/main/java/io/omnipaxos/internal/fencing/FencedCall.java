@@ -144,8 +144,11 @@ final class FencedCall {
         if (managers.beginsWritingTransaction(method) && method.hasWarned().compareAndSet(false, true)) {
             LOGGER.warn(
                     "The job {} is @Transactional, but has no fenced transaction around its method, so a rerun repeats its writes."
-                            + " Enable transaction management with proxies, on a JDBC or JPA transaction manager",
-                    run.jobName());
+                            + " {}",
+                    run.jobName(),
+                    current.stream().anyMatch(grant.joined::contains)
+                            ? "It has joined the transaction of its caller. In a @Transactional test, use propagation = NOT_SUPPORTED"
+                            : "Enable transaction management with proxies, on a JDBC or JPA transaction manager");
         }
         return true;
     }

@@ -15,6 +15,7 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** One physical transaction and the grants that it verifies before its commit. Confined to the transaction's thread. */
@@ -26,6 +27,7 @@ final class FencedTransaction {
 
     private @Nullable ConnectionHolder holder;
     private @Nullable Time time;
+    private OpenTransactions.@Nullable Entry abortable;
     private boolean isOfMethod;
     private boolean storesTime;
     private boolean isCommitting;
@@ -83,6 +85,38 @@ final class FencedTransaction {
                 && TransactionSynchronizationManager.getResource(database.dataSource())
                         instanceof ConnectionHolder bound) {
             holder = bound;
+            allowAbort();
+        }
+    }
+
+    /** Lets a job abort this transaction until its completion begins. Spring skips the listeners if a callback fails the commit. */
+    private void allowAbort() {
+        OpenTransactions ofRun = fences.stream()
+                .map(fence -> fence.grant().run)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(JobRun::openTransactions)
+                .orElse(null);
+        if (ofRun == null || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            return;
+        }
+        abortable = ofRun.add(connection());
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCompletion() {
+                forbidAbort();
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                forbidAbort();
+            }
+        });
+    }
+
+    private void forbidAbort() {
+        if (abortable != null) {
+            abortable.release();
         }
     }
 
@@ -171,10 +205,12 @@ final class FencedTransaction {
     }
 
     void beforeRollback() {
+        forbidAbort();
         isEnding = true;
     }
 
     void beforeCommit() {
+        forbidAbort();
         if (fences.isEmpty() || execution.isRollbackOnly()) {
             isEnding = true;
             return;

@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
+import org.jspecify.annotations.Nullable;
+
 /** A run of a scheduled job, whose own transaction commits once for its time. */
 public interface JobRun {
 
@@ -30,6 +32,11 @@ public interface JobRun {
     /** Whether another call of the same run may store the time at the same moment. */
     default boolean sharesTime() {
         return false;
+    }
+
+    /** Returns where its transactions register, or null if they are never aborted. */
+    default @Nullable OpenTransactions openTransactions() {
+        return null;
     }
 
     /** Fencing has refused a transaction of the run, or the outcome of its commit is unknown. A failure is then an interruption. */

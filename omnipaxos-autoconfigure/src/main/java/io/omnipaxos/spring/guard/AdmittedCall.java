@@ -3,6 +3,8 @@ package io.omnipaxos.spring.guard;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,25 @@ final class AdmittedCall implements GuardedCall {
     public CompletableFuture<?> end(@Nullable Throwable failure) {
         close(failure);
         return CompletableFuture.completedFuture(true);
+    }
+
+    /** Cancels the method's result if the caller stops the call. That runs application code, so it gets its own thread. */
+    void cancelOnStop(CompletionStage<?> result) {
+        if (result instanceof Future<?> future) {
+            observer.onStop(reason -> {
+                Thread thread = new Thread(() -> cancel(future), "omnipaxos-job-cancel");
+                thread.setDaemon(true);
+                thread.start();
+            });
+        }
+    }
+
+    private static void cancel(Future<?> future) {
+        try {
+            future.cancel(true);
+        } catch (UnsupportedOperationException minimalStage) {
+            // The caller abandons work that does not stop.
+        }
     }
 
     CallObserver observer() {

@@ -280,6 +280,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
         if (result instanceof CompletionStage<?> stage) {
             stage.whenComplete((value, failure) -> call.close(failure));
+            call.cancelOnStop(stage);
         } else {
             call.close(null);
         }

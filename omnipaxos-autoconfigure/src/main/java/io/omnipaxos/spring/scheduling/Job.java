@@ -234,6 +234,10 @@ final class Job implements JobTimer.Owner {
             return;
         }
         JobRecord record = record();
+        // An adoption would report a run as interrupted whose result this node knows.
+        if (record.turn().token() != tenure.token() && runs.writeResult()) {
+            return;
+        }
         boolean writes = tenure.token() != 0 && environment.hasRecords() && adoption.needsRecord(record);
         if ((writes && (adoption.adopt(record) || (adoption.owns(record) && planner.adjust(record))))
                 || runs.writeResult()) {

@@ -85,7 +85,8 @@ final class JobInterventions {
                     if (!accepted) {
                         throw new IllegalStateException(
                                 "The job " + job
-                                        + " has no run in progress. If its runs are not recorded, send the request to its leader");
+                                        + " has no run in progress. If its runs are not recorded, send the request to its leader."
+                                        + " An abandoned run cannot be cancelled, and ends at the latest when its node restarts");
                     }
                     LOGGER.info("The job {} was asked to cancel its run", job);
                 });

@@ -69,11 +69,21 @@ final class JobJournal {
         }
     }
 
-    void adjusted(Schedule.Adjustment adjustment, long firstTime, long now, Duration gracePeriod) {
+    void adjusted(Schedule.Adjustment adjustment, boolean cron, long firstTime, long now, Duration gracePeriod) {
         add(Event.MISSED, adjustment.missed());
         add(Event.SKIPPED, adjustment.skipped());
         PassedTimes passed = adjustment.passed();
-        if (passed != null && passed.reason().isMissed()) {
+        if (passed != null && passed.reason().isMissed() && !cron) {
+            LOGGER.warn(
+                    "The job {} missed {} scheduled time(s), from {} to {}: {}. A fixed rate or delay does not make up for missed periods",
+                    job,
+                    passed.count(),
+                    Instant.ofEpochMilli(passed.first()),
+                    Instant.ofEpochMilli(passed.last()),
+                    passed.reason() == PassedTimes.Reason.NOT_DECLARED
+                            ? "the leader did not have this job"
+                            : "no leader could start it before its next period was due");
+        } else if (passed != null && passed.reason().isMissed()) {
             LOGGER.warn(
                     "The job {} missed {} scheduled time(s), from {} to {}: {} within omnipaxos.scheduling.grace-period ({})."
                             + " Use the action rerun-job to run one of them. With @LeaderOnly(catchUp = true), the latest one is run",

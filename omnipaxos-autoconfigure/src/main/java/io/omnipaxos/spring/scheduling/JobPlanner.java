@@ -122,7 +122,7 @@ final class JobPlanner {
                     timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
             if (adjustment != null && !(awaitsClaim && skipsForDelay(adjustment))) {
                 skipBegunAt = skipsForDelay(adjustment) ? tenure.now() : Schedule.NEVER;
-                advance(schedule, timer.schedule().nextTime(schedule), adjustment);
+                advance(schedule, timer.schedule().nextTime(schedule), withTrueReason(adjustment));
                 return true;
             }
         }
@@ -136,6 +136,20 @@ final class JobPlanner {
                         || passed.reason() == PassedTimes.Reason.PREVIOUS_RUN);
     }
 
+    /** A schedule takes an unused time for a sign of a busy scheduler, but abandoned runs may have suspended the job. */
+    private Adjustment withTrueReason(Adjustment adjustment) {
+        PassedTimes passed = adjustment.passed();
+        if (passed == null
+                || passed.reason() != PassedTimes.Reason.SCHEDULER_BUSY
+                || runs.abandoned().size() < JobTimeouts.MAX_ABANDONED) {
+            return adjustment;
+        }
+        return new Adjustment(
+                adjustment.cursor(),
+                adjustment.deferredUntil(),
+                new PassedTimes(passed.first(), passed.last(), passed.count(), PassedTimes.Reason.PREVIOUS_RUN));
+    }
+
     private void advance(ScheduleRecord schedule, long nextTime, Adjustment adjustment) {
         long now = tenure.now();
         JobCommand advance = new JobCommand.Advance(
@@ -147,7 +161,7 @@ final class JobPlanner {
                 adjustment.passed());
         writer.write(advance, result -> {
             if (result == Result.ACCEPTED) {
-                journal.adjusted(adjustment, nextTime, now, environment.gracePeriod());
+                journal.adjusted(adjustment, schedule.cron(), nextTime, now, environment.gracePeriod());
             }
         });
     }

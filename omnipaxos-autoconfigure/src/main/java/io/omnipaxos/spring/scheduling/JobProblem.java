@@ -35,6 +35,9 @@ public record JobProblem(Reason reason, Instant since, Duration duration, String
         /** A run has lasted beyond the next scheduled time. It may be slow or hung. */
         STILL_RUNNING("its previous run is still in progress. If that run hangs, cancel it with the action cancel-job,"
                 + " and set @LeaderOnly(timeout = \"...\")"),
+        /** Too many abandoned runs are still at work on the leader. Only the leader reports this. */
+        ABANDONED_RUNS("it starts no further run until one of its abandoned runs ends, or this node restarts. The open"
+                + " transaction of the first may block the others, unless the job has @LeaderOnly(fenced = true)"),
         /** The latest time had no leader that could run it. */
         MISSED("no leader could start it in time. Start it with the action rerun-job or run-job, or set"
                 + " @LeaderOnly(catchUp = true)"),

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,19 +46,20 @@ final class JobRuns {
         active.add(run);
     }
 
-    /** The runs that are claimed and not over, the oldest first. */
+    /** The runs that are claimed, and neither over nor abandoned, the oldest first. */
     List<Run> active() {
-        return List.copyOf(active);
+        return active.stream().filter(run -> !run.hasOutlivedToken()).toList();
     }
 
-    /** The abandoned runs whose work continues. */
+    /** The abandoned runs whose work continues, including those that have outlived their token. */
     List<Run> abandoned() {
-        return List.copyOf(abandoned);
+        return Stream.concat(abandoned.stream(), active.stream().filter(Run::hasOutlivedToken))
+                .toList();
     }
 
     /** A queued {@code @Async} call does not count, because its executor may have discarded it. */
     boolean isIdle() {
-        return active.stream().allMatch(run -> run.state() == State.QUEUED);
+        return active().stream().allMatch(run -> run.state() == State.QUEUED);
     }
 
     /** The log has refused the claim, so there is nothing to return. */
@@ -186,7 +188,7 @@ final class JobRuns {
     /** The ended and the current runs that the log does not have. */
     List<RunRecord> unrecorded(long token) {
         List<RunRecord> runs = new ArrayList<>(journal.unrecorded(token));
-        active.stream()
+        active().stream()
                 .filter(run -> !run.isRecorded())
                 .forEach(run -> runs.add(RunRecord.running(run.id(), run.claim())));
         return runs;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the runs of a job that exceed its timeout or that an operator cancels. A run that is still at work one drain timeout later is
- * abandoned, and its token ends. Guarded by the job.
+ * abandoned, and its token ends. So is a run that ignores the interrupt at the end of its token. Guarded by the job.
  */
 final class JobTimeouts {
 
@@ -23,6 +23,10 @@ final class JobTimeouts {
     /** Each abandoned run keeps a thread and costs a handover, so with this many the job starts no further run on this node. */
     static final int MAX_ABANDONED = 3;
 
+    private static final String OPEN_TRANSACTION =
+            "An open transaction of an abandoned run can block later runs with its locks,"
+                    + " unless the job has @LeaderOnly(fenced = true)";
+
     private final JobOptions options;
     private final JobEnvironment environment;
     private final JobLeadership tenure;
@@ -30,6 +34,9 @@ final class JobTimeouts {
 
     /** The runs that were told to stop, and for how long each had run by then. */
     private final Map<Run, Duration> stopping = new LinkedHashMap<>();
+
+    /** The interrupted runs whose token has ended, and for how long each had run by then. */
+    private final Map<Run, Duration> outliving = new LinkedHashMap<>();
 
     JobTimeouts(JobOptions options, JobEnvironment environment, JobLeadership tenure, JobRuns runs) {
         this.options = options;
@@ -44,6 +51,7 @@ final class JobTimeouts {
 
     void check(JobRecord record) {
         Map.copyOf(stopping).forEach(this::follow);
+        outliving.keySet().retainAll(runs.active());
         for (Run run : runs.active()) {
             if (stopping.containsKey(run)) {
                 continue;
@@ -52,6 +60,8 @@ final class JobTimeouts {
                 stop(run, Outcome.CANCELLED, "was cancelled by an operator");
             } else if (!options.timeout().isZero() && run.elapsed().compareTo(options.timeout()) >= 0) {
                 stop(run, Outcome.TIMED_OUT, "has exceeded its timeout of " + options.timeout());
+            } else if (run.wasInterrupted() && run.id().token() != tenure.token() && run.isWorking()) {
+                followWithoutToken(run);
             }
         }
     }
@@ -74,11 +84,18 @@ final class JobTimeouts {
 
     private void stop(Run run, Outcome outcome, String reason) {
         stopping.put(run, run.elapsed());
+        String advice = runs.abandoned().isEmpty() ? "" : ". " + OPEN_TRANSACTION;
         // Cancelling a publisher calls the application, which must not happen under the job's lock.
         environment.execute(() -> {
             String stacks = stacks(run);
             if (run.stop(outcome)) {
-                LOGGER.warn("The run of the job {} for {} {}, and is stopped{}", run.job(), time(run), reason, stacks);
+                LOGGER.warn(
+                        "The run of the job {} for {} {}, and is stopped{}{}",
+                        run.job(),
+                        time(run),
+                        reason,
+                        advice,
+                        stacks);
             }
         });
     }
@@ -102,27 +119,52 @@ final class JobTimeouts {
         }
     }
 
+    /** Another node would not wait for this run, so this one does not either when it leads again. */
+    private void followWithoutToken(Run run) {
+        Duration since = outliving.computeIfAbsent(run, Run::elapsed);
+        if (!tenure.isAdmitting() && run.elapsed().minus(since).compareTo(tenure.drainTimeout()) < 0) {
+            return;
+        }
+        LOGGER.warn(
+                "The run of the job {} for {} has outlived its token {} despite an interrupt, and is abandoned. If it ends, its result"
+                        + " is recorded. {}{}",
+                run.job(),
+                time(run),
+                run.id().token(),
+                OPEN_TRANSACTION,
+                stacks(run));
+        run.outlive();
+        if (!allowsRun()) {
+            suspend(run, tenure.isAdmitting() ? tenure.token() : run.id().token());
+        }
+    }
+
     private void abandon(Run run) {
         LOGGER.error(
                 "The run of the job {} for {} has not stopped within omnipaxos.handover.drain-timeout, and is abandoned. Its token {}"
                         + " ends with a handover, which drains all other work of the same leadership. Give blocking calls their own"
-                        + " timeouts, or give the job its own name{}",
+                        + " timeouts, or give the job its own name. {}{}",
                 run.job(),
                 time(run),
                 run.id().token(),
+                OPEN_TRANSACTION,
                 stacks(run));
         run.abandon();
         run.releaseHandovers();
         if (allowsRun()) {
             tenure.retire(run.id().token());
-            return;
+        } else {
+            suspend(run, run.id().token());
         }
+    }
+
+    private void suspend(Run run, long token) {
         LOGGER.error(
                 "The job {} has {} abandoned runs that are still at work on this node, and starts no further run here until one of"
                         + " them ends. Remove the cause, and restart this node",
                 run.job(),
                 runs.abandoned().size());
-        tenure.retireToOtherNode(run.id().token());
+        tenure.retireToOtherNode(token);
     }
 
     private static Instant time(Run run) {

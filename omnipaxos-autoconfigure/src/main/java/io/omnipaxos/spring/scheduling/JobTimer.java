@@ -283,16 +283,26 @@ final class JobTimer {
             Firing firing = firings.get(run);
             if (firing != null && firing.isOver(now)) {
                 begin.accept(run);
-                vacate(run, now);
+                if (!delaysNext(run)) {
+                    vacate(run, now);
+                }
                 firings.remove(run);
                 run.expectNoCalls();
-            } else if (firing != null && !firing.holdsThread() && run.state() != State.CLAIMED) {
+            } else if (firing != null && !firing.holdsThread() && run.state() != State.CLAIMED && !delaysNext(run)) {
                 vacate(run, now);
             }
         }
         if (unstarted != null) {
             wakeUp(now);
         }
+    }
+
+    /** A fixed delay counts from the completion of a future that the method has returned. With {@code @Async}, runs overlap. */
+    private boolean delaysNext(Run run) {
+        return schedule() instanceof PeriodicSchedule periodic
+                && periodic.fixedDelay()
+                && !task.asynchronous()
+                && run.isWorking();
     }
 
     // Runs without a record
@@ -359,17 +369,20 @@ final class JobTimer {
     /** Follows a run into its current state. */
     void changed(Run run, long now) {
         State state = run.state();
-        if (!state.isOver()) {
+        if (!state.isOver() && !run.hasOutlivedToken()) {
             return;
         }
-        if (state == State.ABANDONED && occupants.contains(run) && run.holdsSchedulerThread()) {
+        boolean abandoned = state == State.ABANDONED || run.hasOutlivedToken();
+        if (abandoned && occupants.contains(run) && run.holdsSchedulerThread()) {
             hung.add(run);
             task.threads().addSpares(1);
         } else if (!run.holdsSchedulerThread() && hung.remove(run)) {
             task.threads().addSpares(-1);
         }
         vacate(run, now);
-        firings.remove(run);
+        if (state.isOver()) {
+            firings.remove(run);
+        }
         unstarted = run.equals(unstarted) ? null : unstarted;
         // A time that goes back to the schedule must not count as one that passed during a run.
         if (state == State.RETURNED && scheduledUntil != Schedule.NEVER) {

@@ -64,7 +64,7 @@ final class JobWatch {
     /** The leader knows its own state. Other causes are normal during a failover, a drain or a rolling update. */
     private static Duration tolerance(Reason reason) {
         return switch (reason) {
-            case SCHEDULER_BUSY, ASYNC_QUEUED, WRITE_FAILED -> Duration.ofSeconds(10);
+            case SCHEDULER_BUSY, ASYNC_QUEUED, WRITE_FAILED, ABANDONED_RUNS -> Duration.ofSeconds(10);
             case NOT_DECLARED -> Duration.ofMinutes(2);
             default -> Duration.ofMinutes(1);
         };
@@ -116,8 +116,6 @@ final class JobWatch {
                 switch (reason) {
                     case SCHEDULER_BUSY -> blockers.get();
                     case NOT_DECLARED, NOT_STARTED, STILL_RUNNING -> "The leader is node " + delay.leader();
-                    case TIMED_OUT ->
-                        "It starts no further run until one of its abandoned runs ends, or this node restarts";
                     default -> "";
                 };
         JobProblem problem = JobProblem.of(reason, delay.since(), now, detail);

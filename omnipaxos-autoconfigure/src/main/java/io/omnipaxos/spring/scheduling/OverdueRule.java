@@ -122,7 +122,7 @@ final class OverdueRule {
         if (leader == null) {
             reason = Reason.NO_LEADER;
         } else if (servesHere(record) && runs.abandoned().size() >= JobTimeouts.MAX_ABANDONED) {
-            reason = Reason.TIMED_OUT;
+            reason = Reason.ABANDONED_RUNS;
         } else if (servesHere(record)) {
             reason = writer.isFailing() ? Reason.WRITE_FAILED : Reason.SCHEDULER_BUSY;
         } else {

@@ -64,6 +64,7 @@ final class Run {
     private long beganAt = Schedule.NEVER;
     private long beganNanos = System.nanoTime();
     private volatile boolean interrupted;
+    private volatile boolean outlived;
 
     /**
      * @param admission held until the result is recorded, so that a handover waits for it
@@ -169,6 +170,19 @@ final class Run {
         change(() -> state = state == State.STOPPING ? State.ABANDONED : state);
     }
 
+    /** Frees the schedule from a run that has outlived its token. Its state stays, so it still reports its own result when it ends. */
+    void outlive() {
+        outlived = true;
+        releaseHandovers();
+        closeAdmission();
+        abortTransactions();
+        listener.accept(this);
+    }
+
+    private void abortTransactions() {
+        calls.forEach(call -> call.openTransactions().abort());
+    }
+
     /** No handover waits for the run's work any longer. */
     void releaseHandovers() {
         context.values(AdmittedWork.class).forEach(AdmittedWork::abandonNestedWork);
@@ -188,11 +202,16 @@ final class Run {
 
     private void change(Runnable change) {
         boolean changed;
+        boolean givenUp;
         synchronized (this) {
             State before = state;
             change.run();
             state = next();
             changed = state != before || state == State.ABANDONED;
+            givenUp = stopReason != null && state.isOver();
+        }
+        if (givenUp) {
+            abortTransactions();
         }
         if (changed) {
             listener.accept(this);
@@ -278,6 +297,16 @@ final class Run {
 
     synchronized State state() {
         return state;
+    }
+
+    /** Whether its leadership has ended and has interrupted it. */
+    boolean wasInterrupted() {
+        return interrupted;
+    }
+
+    /** See {@link #outlive}. */
+    boolean hasOutlivedToken() {
+        return outlived;
     }
 
     /** When it began on the job's clock, or {@link Schedule#NEVER}. */

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.fencing.JobRun;
+import io.omnipaxos.internal.fencing.OpenTransactions;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.guard.CallObserver;
 import java.lang.reflect.Method;
@@ -43,6 +44,7 @@ final class RunCall implements CallObserver, JobRun {
     private final JobTask task;
     private final List<RunCall> callsOfRun;
     private final Runnable listener;
+    private final OpenTransactions openTransactions;
     private final CompletableFuture<RuntimeException> cancellation = new CompletableFuture<>();
 
     private final List<Thread> threads = new ArrayList<>();
@@ -66,6 +68,7 @@ final class RunCall implements CallObserver, JobRun {
         this.task = task;
         this.callsOfRun = callsOfRun;
         this.listener = listener;
+        this.openTransactions = new OpenTransactions(run.job());
         this.attempt = task.asynchronous() ? Attempt.QUEUED : Attempt.NONE;
     }
 
@@ -260,6 +263,11 @@ final class RunCall implements CallObserver, JobRun {
     @Override
     public synchronized boolean isStopped() {
         return barred;
+    }
+
+    @Override
+    public OpenTransactions openTransactions() {
+        return openTransactions;
     }
 
     @Override

@@ -417,6 +417,38 @@ class JobTimingTests {
     }
 
     @Test
+    void aFixedDelayCountsFromTheCompletionOfAReturnedFuture() {
+        start(node -> {
+            node.work = () -> {
+                CallObserver observer = CallObserver.CURRENT.get();
+                assertThat(observer.admit()).isTrue();
+                calls.add(new Call(observer, cluster.now.plusSeconds(30)));
+            };
+            return node.fixedDelay(Duration.ofSeconds(20));
+        });
+
+        pass("70s");
+
+        assertThat(cluster.starts()).containsExactly("00:00:31", "00:01:21");
+    }
+
+    @Test
+    void aLeaderThatReturnsAfterAnOutageDoesNotReportItsFinishedRunAsInterrupted() {
+        start(node -> node.cron("0 1 0 * * *"));
+        first.work = () -> first.faults = () -> SimulatedNode.Fault.LOST;
+        cluster.pass("40s");
+        cluster.loseLeader();
+        cluster.pass("5s");
+
+        first.faults = () -> SimulatedNode.Fault.NONE;
+        cluster.elect(first);
+        cluster.pass("5s");
+
+        assertThat(first.jobs.count(JOB, ScheduledJobs.Event.SUCCEEDED)).isOne();
+        assertThat(first.jobs.count(JOB, ScheduledJobs.Event.INTERRUPTED)).isZero();
+    }
+
+    @Test
     void aRateBehindABusySchedulerSkipsPeriodsAndThenKeepsItsDistance() {
         start(node -> node.fixedRate(Duration.ofMinutes(10), Duration.ZERO));
         first.submit(() -> cluster.pass("29m"));
