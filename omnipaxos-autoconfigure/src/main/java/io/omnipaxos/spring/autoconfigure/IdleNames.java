@@ -7,11 +7,14 @@ import io.omnipaxos.spring.names.LeadershipNames;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -29,20 +32,24 @@ import org.springframework.util.ReflectionUtils;
  *
  * <p>Such a node remains a last resort, so that the name's other work and direct calls still run if the jobs are off everywhere.
  */
-final class IdleNames implements BeanPostProcessor, SmartInitializingSingleton {
+final class IdleNames implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton {
 
-    private final ConfigurableListableBeanFactory beanFactory;
-    private final LeadershipNames names;
     private final LeaderOnlyRules rules = new LeaderOnlyRules();
 
     /** For each name, whether each bean with scheduled methods of that name runs any of them. */
     private final Map<String, Map<String, Boolean>> enabled = new HashMap<>();
 
+    private @Nullable ConfigurableListableBeanFactory beanFactory;
     private @Nullable Coordinator coordinator;
 
-    IdleNames(ConfigurableListableBeanFactory beanFactory) {
-        this.beanFactory = beanFactory;
-        this.names = new LeadershipNames(beanFactory);
+    /** Injection by type would create the application's factory beans before all post-processors are registered. */
+    @Override
+    public void setBeanFactory(BeanFactory beanFactory) {
+        this.beanFactory = (ConfigurableListableBeanFactory) beanFactory;
+    }
+
+    private ConfigurableListableBeanFactory beans() {
+        return Objects.requireNonNull(beanFactory);
     }
 
     /** A lazy bean is created after startup, and a refreshed one may have other expressions than its predecessor. */
@@ -57,13 +64,13 @@ final class IdleNames implements BeanPostProcessor, SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        for (String beanName : beanFactory.getBeanNamesForType(Object.class, true, false)) {
-            Class<?> type = AutoProxyUtils.determineTargetClass(beanFactory, beanName);
+        for (String beanName : beans().getBeanNamesForType(Object.class, true, false)) {
+            Class<?> type = AutoProxyUtils.determineTargetClass(beans(), beanName);
             if (type != null) {
                 scheduledNames(type).keySet().forEach(name -> expect(name, beanName));
             }
         }
-        publishTo(beanFactory.getBeanProvider(Coordinator.class).getIfAvailable());
+        publishTo(beans().getBeanProvider(Coordinator.class).getIfAvailable());
     }
 
     private synchronized void expect(String name, String beanName) {
@@ -93,6 +100,7 @@ final class IdleNames implements BeanPostProcessor, SmartInitializingSingleton {
         if (!OwnAnnotations.mayBeOn(type)) {
             return scheduled;
         }
+        LeadershipNames names = new LeadershipNames(beans());
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
             String attribute = rules.name(type, method);
             Set<Scheduled> schedules = attribute.isEmpty()
@@ -109,11 +117,10 @@ final class IdleNames implements BeanPostProcessor, SmartInitializingSingleton {
     }
 
     private boolean isOn(Scheduled schedule) {
-        return !Scheduled.CRON_DISABLED.equals(
-                new EmbeddedValueResolver(beanFactory).resolveStringValue(schedule.cron()));
+        return !Scheduled.CRON_DISABLED.equals(new EmbeddedValueResolver(beans()).resolveStringValue(schedule.cron()));
     }
 
     private boolean isSchedulingEnabled() {
-        return beanFactory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
+        return beans().getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
     }
 }

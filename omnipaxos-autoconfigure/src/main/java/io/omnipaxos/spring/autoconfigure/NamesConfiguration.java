@@ -12,7 +12,6 @@ import io.omnipaxos.spring.node.NoCoordination;
 import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -64,8 +63,8 @@ class NamesConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     @Conditional(PropertyCondition.Enabled.class)
-    static IdleNames omniPaxosIdleNames(ConfigurableListableBeanFactory beanFactory) {
-        return new IdleNames(beanFactory);
+    static IdleNames omniPaxosIdleNames() {
+        return new IdleNames();
     }
 
     @Bean
