@@ -96,9 +96,6 @@ final class JobPlanner {
 
     /** Moves a cursor past times that will not run. Returns whether a command was written. */
     boolean adjust(JobRecord record) {
-        if (record.turn().token() != tenure.token()) {
-            return false;
-        }
         if (tenure.now() - CLAIM_WINDOW_MILLIS >= skipBegunAt) {
             slowSkipEndedAt = tenure.now();
         }
@@ -228,10 +225,11 @@ final class JobPlanner {
                         unassigned, claim(timer, due.trigger(), due.time(), 1), schedule.cursor(), due.nextCursor());
     }
 
-    /** A time identifies a run, so a requested run takes neither a whole second, which cron may use, nor the time of another run. */
+    /** A time identifies a run, so a requested run takes neither a whole second, which cron may use, nor the time of a past or a due run. */
     private long manualTime(JobRecord record) {
         return LongStream.iterate(tenure.now(), time -> time + 1)
                 .filter(time -> time % 1000 != 0
+                        && record.schedules().stream().noneMatch(schedule -> schedule.cursor() == time)
                         && record.runs().stream().noneMatch(run -> run.claim().scheduledAt() == time))
                 .findFirst()
                 .orElseThrow();

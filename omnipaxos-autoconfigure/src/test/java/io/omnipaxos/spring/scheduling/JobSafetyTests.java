@@ -8,6 +8,7 @@ import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.Turn;
+import io.omnipaxos.spring.scheduling.SimulatedCluster.Started;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,6 +91,18 @@ class JobSafetyTests {
         assertThat(cluster.times()).hasSize(2);
     }
 
+    /** A fenced job would commit only one of them, and record both as successes. */
+    @Test
+    void aRequestedRunDoesNotTakeTheTimeOfADuePeriod() {
+        SimulatedNode node = cluster.node().clock(Duration.ofMillis(1)).fixedRate(Duration.ofMinutes(1), Duration.ZERO);
+        cluster.pass("2m");
+        node.jobs.requestRun(JOB).join();
+        cluster.elect(node);
+        cluster.pass("5s");
+
+        assertThat(cluster.started).hasSize(2).extracting(Started::scheduled).doesNotHaveDuplicates();
+    }
+
     /** @param lostWrites with one, the later adoption has the higher turn and is accepted too */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
@@ -157,6 +170,7 @@ class JobSafetyTests {
         private final boolean hasNames;
         private final boolean hasFullHistory;
         private final boolean isStable;
+        private final boolean hasRate;
         private final List<SimulatedNode> nodes = new ArrayList<>();
         private final Map<String, Object> violations = new TreeMap<>();
         private final Set<PassedTimes> passed = new HashSet<>();
@@ -178,6 +192,7 @@ class JobSafetyTests {
             this.hasNames = random.nextBoolean();
             this.hasFullHistory = random.nextInt(4) != 0;
             this.isStable = random.nextInt(4) != 0;
+            this.hasRate = random.nextInt(4) == 0;
         }
 
         Map<String, Object> check() {
@@ -271,6 +286,9 @@ class JobSafetyTests {
                 case 1 -> node.cron(expressions.get(1)).switchedOff();
                 case 2 -> node.cron(expressions.get(0)).cron(isStable ? expressions.get(1) : "*/5 * * * * *");
                 default -> expressions.forEach(node::cron);
+            }
+            if (hasRate) {
+                node.fixedRate(Duration.ofSeconds(10), Duration.ofMillis(random.nextInt(10_000)));
             }
             node.faults = () -> isFaulty && random.nextInt(6) == 0 ? Fault.values()[random.nextInt(5)] : Fault.NONE;
             node.work = () -> work(node);
