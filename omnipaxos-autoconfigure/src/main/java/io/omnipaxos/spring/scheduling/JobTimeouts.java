@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the runs of a job that exceed its timeout or that an operator cancels. A run that is still at work one drain timeout later is
- * abandoned, and its token ends. So is a run that ignores the interrupt at the end of its token. Guarded by the job.
+ * abandoned, and its token ends. So is a run that outlives its token. Guarded by the job.
  */
 final class JobTimeouts {
 
@@ -35,8 +35,8 @@ final class JobTimeouts {
     /** The runs that were told to stop, and for how long each had run by then. */
     private final Map<Run, Duration> stopping = new LinkedHashMap<>();
 
-    /** The interrupted runs whose token has ended, and for how long each had run by then. */
-    private final Map<Run, Duration> outliving = new LinkedHashMap<>();
+    /** The runs whose token has ended, and when that was first seen. */
+    private final Map<Run, Long> outliving = new LinkedHashMap<>();
 
     JobTimeouts(JobOptions options, JobEnvironment environment, JobLeadership tenure, JobRuns runs) {
         this.options = options;
@@ -52,6 +52,9 @@ final class JobTimeouts {
     void check(JobRecord record) {
         Map.copyOf(stopping).forEach(this::follow);
         outliving.keySet().retainAll(runs.active());
+        if (runs.active().stream().anyMatch(run -> tenure.admits(run.id().token()))) {
+            runs.abandoned().forEach(Run::abortTransactions);
+        }
         for (Run run : runs.active()) {
             if (stopping.containsKey(run)) {
                 continue;
@@ -60,7 +63,7 @@ final class JobTimeouts {
                 stop(run, Outcome.CANCELLED, "was cancelled by an operator");
             } else if (!options.timeout().isZero() && run.elapsed().compareTo(options.timeout()) >= 0) {
                 stop(run, Outcome.TIMED_OUT, "has exceeded its timeout of " + options.timeout());
-            } else if (run.wasInterrupted() && run.id().token() != tenure.token() && run.isWorking()) {
+            } else if (run.id().token() != tenure.token() && run.isWorking()) {
                 followWithoutToken(run);
             }
         }
@@ -119,14 +122,19 @@ final class JobTimeouts {
         }
     }
 
-    /** Another node would not wait for this run, so this one does not either when it leads again. */
+    /** Another node would not wait for this run, so this one does not either when it leads again. A lost lease usually
+     * interrupts nothing: such a run gets one drain timeout to finish, or is left to its own timeout. */
     private void followWithoutToken(Run run) {
-        Duration since = outliving.computeIfAbsent(run, Run::elapsed);
-        if (!tenure.isAdmitting() && run.elapsed().minus(since).compareTo(tenure.drainTimeout()) < 0) {
+        long since = outliving.computeIfAbsent(run, first -> tenure.now());
+        boolean drained = Duration.ofMillis(Math.abs(tenure.now() - since)).compareTo(tenure.drainTimeout()) >= 0;
+        boolean abandons = run.wasInterrupted()
+                ? drained || tenure.isAdmitting()
+                : drained && tenure.isAdmitting() && options.timeout().isZero();
+        if (!abandons) {
             return;
         }
         LOGGER.warn(
-                "The run of the job {} for {} has outlived its token {} despite an interrupt, and is abandoned. If it ends, its result"
+                "The run of the job {} for {} has outlived its token {}, and is abandoned. If it ends, its result"
                         + " is recorded. {}{}",
                 run.job(),
                 time(run),

@@ -175,11 +175,14 @@ final class Run {
         outlived = true;
         releaseHandovers();
         closeAdmission();
-        abortTransactions();
+        if (interrupted) {
+            abortTransactions();
+        }
         listener.accept(this);
     }
 
-    private void abortTransactions() {
+    /** Releases the database locks of its open fenced transactions. Does not block. */
+    void abortTransactions() {
         calls.forEach(call -> call.openTransactions().abort());
     }
 

@@ -449,6 +449,21 @@ class JobTimingTests {
     }
 
     @Test
+    void aRunThatOutlivesALostLeaseDoesNotBlockItsOwnNode() {
+        start(node -> {
+            node.work = () -> assertThat(CallObserver.CURRENT.get().admit()).isTrue();
+            return node.fixedDelay(Duration.ofSeconds(20));
+        });
+        cluster.loseLeader();
+        cluster.pass("2s");
+
+        cluster.elect(first);
+        cluster.pass("60s");
+
+        assertThat(cluster.starts()).hasSize(2);
+    }
+
+    @Test
     void aRateBehindABusySchedulerSkipsPeriodsAndThenKeepsItsDistance() {
         start(node -> node.fixedRate(Duration.ofMinutes(10), Duration.ZERO));
         first.submit(() -> cluster.pass("29m"));
