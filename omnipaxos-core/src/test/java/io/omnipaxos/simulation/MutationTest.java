@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,9 +36,12 @@ class MutationTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource
-    void isFound(Mutation mutation, @TempDir Path directory) {
+    void isFound(Mutation mutation, @TempDir Path directory) throws IOException {
         assumeTrue(isChosen(mutation));
         Mutant mutant = Mutant.of(mutation, directory);
+        if (RUNS == 1 && isFoundByRecordedSeed(mutation, mutant)) {
+            return;
+        }
         long[] needed = new long[RUNS];
         for (int run = 0; run < RUNS; run++) {
             needed[run] = seedsUntilFound(mutation, mutant, mutation.firstSeed() + run * SEEDS);
@@ -48,6 +53,23 @@ class MutationTest {
 
     private static boolean isChosen(Mutation mutation) {
         return mutation.name().matches(System.getProperty("mutation", ".*"));
+    }
+
+    /** A seed that found the defect before usually finds it again, which saves the search. */
+    private static boolean isFoundByRecordedSeed(Mutation mutation, Mutant mutant) throws IOException {
+        Properties seeds = new Properties();
+        try (InputStream file = MutationTest.class.getResourceAsStream("/mutation-seeds.properties")) {
+            seeds.load(file);
+        }
+        long seed = Long.parseLong(seeds.getProperty(mutation.name(), "-1"));
+        boolean isSearched = seed >= mutation.firstSeed() && seed < mutation.firstSeed() + SEEDS;
+        String found = isSearched ? mutant.find(seed, 1, 1) : null;
+        if (found == null) {
+            return false;
+        }
+        assertThat(found).startsWith("seed " + seed + ": ");
+        System.out.printf("%-50s %s%n", mutation, found.lines().findFirst().orElseThrow());
+        return true;
     }
 
     /** How many seeds it takes, more than there are if it is not found. */
