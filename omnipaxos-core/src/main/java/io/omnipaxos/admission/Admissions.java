@@ -249,6 +249,7 @@ public final class Admissions {
         private volatile long admittedNanos;
         private volatile @Nullable Running outermost;
         private volatile boolean abandonsNested;
+        private volatile boolean threadInterrupted;
         private @Nullable Thread thread;
         private boolean interrupted;
 
@@ -266,6 +267,11 @@ public final class Admissions {
         public void abandonNestedWork() {
             abandonsNested = true;
             completeDrained();
+        }
+
+        @Override
+        public boolean wasThreadInterrupted() {
+            return threadInterrupted;
         }
 
         @Override
@@ -340,6 +346,11 @@ public final class Admissions {
         /** Only while the thread is surely at this work, so that no later work of it is hit. */
         private synchronized String interrupt() {
             if (thread != null) {
+                threadInterrupted = true;
+                Running outer = outermost;
+                if (outer != null) {
+                    outer.threadInterrupted = true;
+                }
                 thread.interrupt();
                 interrupted = true;
             }

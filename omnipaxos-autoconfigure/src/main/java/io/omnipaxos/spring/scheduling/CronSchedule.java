@@ -87,8 +87,9 @@ final class CronSchedule implements Schedule {
         if (context.shared().get().hasStarted(time)) {
             return new Adjustment(time, record.deferredUntil(), null);
         }
-        if (situation.paused()) {
-            return pass(record, now, Reason.PAUSED, context);
+        long pausedUntil = situation.paused() ? now : Math.min(now, context.pausedUntil());
+        if (time <= pausedUntil) {
+            return pass(record, pausedUntil, Reason.PAUSED, context);
         }
         PreviousRuns.Latest previous = runs.latest(context.job(), now);
         boolean catchesUp = !previous.slow()

@@ -119,6 +119,7 @@ final class Job implements JobTimer.Owner {
 
     private void observe() {
         tenure.observe(clock.millis());
+        planner.observePause(record());
         if (awaitsFirstLeader
                 && (tenure.isAdmitting() || (leadership.leader().isPresent() && !leadership.isLeader()))) {
             awaitsFirstLeader = false;

@@ -41,6 +41,8 @@ final class JobPlanner {
     private final FormerSchedules former;
     private final OtherLeaders otherLeaders;
 
+    private long pauseSeenAt = Schedule.LONG_AGO;
+    private long pausedUntil = Schedule.LONG_AGO;
     private long skipBegunAt = Schedule.NEVER;
     private long slowSkipEndedAt = Schedule.LONG_AGO;
 
@@ -70,6 +72,17 @@ final class JobPlanner {
 
     FormerSchedules former() {
         return former;
+    }
+
+    /** A pause can end while the job has no leader, so each node notes its end for the time when it leads. */
+    void observePause(JobRecord record) {
+        if (record.paused()) {
+            pauseSeenAt = tenure.now();
+        } else if (pauseSeenAt != Schedule.LONG_AGO) {
+            // The command that resumes the job sets lastSeen. It is much older if this node is replaying its log.
+            pausedUntil = Math.min(pauseSeenAt, record.lastSeen());
+            pauseSeenAt = Schedule.LONG_AGO;
+        }
     }
 
     /** Gives a new task a schedule that the record can tell from the job's other ones. */
@@ -164,7 +177,8 @@ final class JobPlanner {
     }
 
     private Schedule.Context context(JobRecord record, ScheduleRecord schedule) {
-        return new Schedule.Context(record, () -> sharedTimes(record, schedule.key()), this::undeclaredUntil);
+        return new Schedule.Context(
+                record, () -> sharedTimes(record, schedule.key()), this::undeclaredUntil, pausedUntil);
     }
 
     private SharedTimes sharedTimes(JobRecord record, String key) {

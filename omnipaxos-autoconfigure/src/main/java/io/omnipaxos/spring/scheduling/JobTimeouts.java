@@ -125,6 +125,15 @@ final class JobTimeouts {
     /** Another node would not wait for this run, so this one does not either when it leads again. A lost lease usually
      * interrupts nothing: such a run gets one drain timeout to finish, or is left to its own timeout. */
     private void followWithoutToken(Run run) {
+        if (!outliving.containsKey(run) && !run.wasInterrupted()) {
+            LOGGER.warn(
+                    "The run of the job {} for {} continues after its token {} has ended, and can overlap the next leader's run. Protect"
+                            + " its writes with @LeaderOnly(fenced = true), or stop such runs with"
+                            + " omnipaxos.lease.interrupt-on-loss=true",
+                    run.job(),
+                    time(run),
+                    run.id().token());
+        }
         long since = outliving.computeIfAbsent(run, first -> tenure.now());
         boolean drained = Duration.ofMillis(Math.abs(tenure.now() - since)).compareTo(tenure.drainTimeout()) >= 0;
         boolean abandons = run.wasInterrupted()

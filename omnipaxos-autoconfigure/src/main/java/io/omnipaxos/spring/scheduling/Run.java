@@ -261,6 +261,9 @@ final class Run {
         Outcome outcome;
         if (stopReason != null) {
             outcome = stopReason;
+        } else if (context.values(AdmittedWork.class).stream().anyMatch(AdmittedWork::wasThreadInterrupted)) {
+            // A method that catches the interrupt returns normally, although its work is not done.
+            outcome = Outcome.INTERRUPTED;
         } else if (failure != null) {
             outcome =
                     interrupted || !holdsLease || anyCall(RunCall::wasCutShort) ? Outcome.INTERRUPTED : Outcome.FAILED;

@@ -81,8 +81,9 @@ sealed interface Schedule permits CronSchedule, PeriodicSchedule, RequestOnlySch
      *
      * @param shared the times that this schedule shares with the others; evaluated only if one is due
      * @param undeclaredUntil until when, as far as this node knows, there was a leader that lacked the job
+     * @param pausedUntil when, as far as this node has seen, the latest pause ended
      */
-    record Context(JobRecord job, Supplier<SharedTimes> shared, LongSupplier undeclaredUntil) {
+    record Context(JobRecord job, Supplier<SharedTimes> shared, LongSupplier undeclaredUntil, long pausedUntil) {
 
         Reason missedBecause(long time) {
             return time <= undeclaredUntil.getAsLong() ? Reason.NOT_DECLARED : Reason.NO_LEADER;

@@ -89,7 +89,7 @@ class AbandonedRunTests {
     }
 
     @Test
-    void aRunThatOutlivesItsTokenFreesItsScheduleAndReportsItsResultLate() throws Exception {
+    void aRunThatOutlivesItsTokenFreesItsScheduleAndReportsItsEndLate() throws Exception {
         CompletableFuture<Void> hung = run("plain");
         long token = endToken();
 
@@ -97,7 +97,8 @@ class AbandonedRunTests {
         awaitOutcomes("plain", Outcome.INTERRUPTED, Outcome.SUCCEEDED);
         hung.complete(null);
 
-        awaitOutcomes("plain", Outcome.SUCCEEDED, Outcome.SUCCEEDED);
+        eventually().until(() -> jobs.record("plain").runs().get(0).durationMillis() >= 0);
+        awaitOutcomes("plain", Outcome.INTERRUPTED, Outcome.SUCCEEDED);
         assertThat(token()).isEqualTo(token);
     }
 

@@ -464,6 +464,38 @@ class JobTimingTests {
     }
 
     @Test
+    void aRunThatContinuesWithoutItsLeaseIsReportedOnceWithTheFix(CapturedOutput output) {
+        start(node -> {
+            node.work = () -> assertThat(CallObserver.CURRENT.get().admit()).isTrue();
+            return node.fixedDelay(Duration.ofSeconds(20));
+        });
+
+        cluster.loseLeader();
+        cluster.pass("5s");
+
+        assertThat(output).containsOnlyOnce("can overlap the next leader's run").contains("fenced = true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void timesOfAPauseThatEndsDuringAFailoverAreSkipped(int level) {
+        cluster.featureLevel = level;
+        start(node -> node.cron(EVERY_FIVE_SECONDS));
+        first.jobs.pause(JOB).join();
+        cluster.pass("1s");
+        cluster.crash(first);
+        cluster.pass("15s");
+
+        second.jobs.resume(JOB).join();
+        cluster.pass("5s");
+        cluster.elect(second);
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).containsExactly("00:00:50");
+        assertThat(second.jobs.record(JOB).totals().skipped()).isEqualTo(3);
+    }
+
+    @Test
     void aRateBehindABusySchedulerSkipsPeriodsAndThenKeepsItsDistance() {
         start(node -> node.fixedRate(Duration.ofMinutes(10), Duration.ZERO));
         first.submit(() -> cluster.pass("29m"));

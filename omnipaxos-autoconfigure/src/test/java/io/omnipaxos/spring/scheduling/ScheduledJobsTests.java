@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -144,9 +145,10 @@ class ScheduledJobsTests {
         assertThat(work().threads()).allMatch(name -> name.startsWith("per-run-"));
     }
 
-    @Test
-    void aRunThatOutlastsTheDrainIsInterruptedAndRerun() {
-        start(Interruptible.class, "--omnipaxos.handover.drain-timeout=100ms");
+    @ParameterizedTest
+    @ValueSource(classes = {Interruptible.class, ReturningOnInterrupt.class, AsyncReturningOnInterrupt.class})
+    void aRunThatOutlastsTheDrainIsInterruptedAndRerun(Class<? extends Work> job) {
+        start(job, "--omnipaxos.handover.drain-timeout=100ms");
         eventually().until(() -> work().runs().size() == 1);
 
         context.stop();
@@ -628,6 +630,32 @@ class ScheduledJobsTests {
         void run() throws Exception {
             note();
             result().get();
+        }
+    }
+
+    static class ReturningOnInterrupt extends Work {
+
+        @LeaderOnly(job = "export", rerunInterrupted = true)
+        @Scheduled(fixedDelayString = "1h")
+        void run() throws ExecutionException {
+            note();
+            try {
+                result().get();
+            } catch (InterruptedException ex) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @EnableAsync
+    static class AsyncReturningOnInterrupt extends ReturningOnInterrupt {
+
+        @Async
+        @Override
+        @LeaderOnly(job = "export", rerunInterrupted = true)
+        @Scheduled(fixedDelayString = "1h")
+        void run() throws ExecutionException {
+            super.run();
         }
     }
 

@@ -28,6 +28,9 @@ public interface AdmittedWork {
     /** Keeps all handovers from waiting for the work that this work has admitted in turn. That work keeps its token. */
     void abandonNestedWork();
 
+    /** Returns whether the end of its leadership has interrupted a thread of this work, or of work that it has admitted in turn. */
+    boolean wasThreadInterrupted();
+
     /** Returns whether a handover of this work's leadership would have no work to wait for. */
     boolean isLeadershipIdle();
 }
