@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.locks;
 
+import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
@@ -11,14 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 
 /** Locks that take part in Spring's transactions, as {@link FencedLock} describes. */
 public final class TransactionalLocks implements FencedLocks {
-
-    private static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
-            "org.springframework.transaction.support.TransactionSynchronizationManager",
-            TransactionalLocks.class.getClassLoader());
 
     /** Like a database's lock wait timeout, it ends a deadlock of transactions that use the same keys in different orders. */
     private static final Duration LONGEST_WAIT_WHILE_RETAINING = Duration.ofMinutes(1);
@@ -39,7 +35,7 @@ public final class TransactionalLocks implements FencedLocks {
 
     /** Returns the argument if the application has no transaction support. */
     public static FencedLocks of(FencedLocks locks) {
-        return TRANSACTIONS_PRESENT ? new TransactionalLocks(locks, LONGEST_WAIT_WHILE_RETAINING) : locks;
+        return CurrentTransaction.SUPPORTED ? new TransactionalLocks(locks, LONGEST_WAIT_WHILE_RETAINING) : locks;
     }
 
     @Override

@@ -1,5 +1,5 @@
 /**
- * What locks and fencing both need of Spring's transaction managers.
+ * What locks, fencing and jobs need of Spring's transaction managers.
  */
 @NullMarked
 package io.omnipaxos.internal.transaction;

@@ -118,6 +118,10 @@ final class Job implements JobTimer.Owner {
     }
 
     private void observe() {
+        if (writer.isFailing()) {
+            // A leader that cannot write claims serves the job no better than none.
+            tenure.beginGap();
+        }
         tenure.observe(clock.millis());
         planner.observePause(record());
         if (awaitsFirstLeader

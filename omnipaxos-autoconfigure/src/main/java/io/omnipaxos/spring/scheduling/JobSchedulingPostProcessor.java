@@ -202,7 +202,8 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                             .of(type, method));
         }
         if (!declared.hasStatedName()) {
-            logger.warn("Runs of " + method + " are not recorded for a second instance of the bean '" + owner + "'");
+            logger.warn("Runs of " + method + " are not recorded for a second instance of the bean '" + owner
+                    + "', so a failover can lose them. Move the method to a singleton bean that serves all instances");
             return null;
         }
         throw fault(

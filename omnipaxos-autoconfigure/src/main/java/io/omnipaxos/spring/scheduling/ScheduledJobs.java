@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.ServiceLog;
@@ -15,10 +16,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -52,6 +55,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     private final List<Consumer<String>> listeners = new ArrayList<>();
     private final AppendPace pace = new AppendPace();
     private final JobWatch watch = new JobWatch();
+    private final Set<String> requestedInTransaction = ConcurrentHashMap.newKeySet();
     private volatile Clock clock = Clock.systemUTC();
     private volatile @Nullable JobEventPublisher publisher;
     private long ticks;
@@ -123,13 +127,23 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
 
     /**
      * Asks the job's leader for one run, which starts once the job is idle, even if it is paused. Requests that arrive before it
-     * starts are merged.
+     * starts are merged. The request is not part of the caller's transaction.
      *
      * @return completes when the request is committed; fails with {@link IllegalArgumentException} for an unknown job,
      *     {@link IllegalStateException} below feature level 2, or {@link io.omnipaxos.node.AppendException}
      */
     public CompletableFuture<Void> requestRun(String name) {
+        CurrentTransaction.beforeCommit(() -> warnOfRequestInTransaction(name));
         return operate(name, new JobCommand.RequestRun(clock.millis()), "asked to run");
+    }
+
+    private void warnOfRequestInTransaction(String name) {
+        if (find(name).isPresent() && requestedInTransaction.add(name)) {
+            LOGGER.warn(
+                    "A run of the job {} was requested inside a transaction, so it can start before the commit and miss the changes."
+                            + " Request it after the commit, for example in a @TransactionalEventListener",
+                    name);
+        }
     }
 
     /**

@@ -496,6 +496,20 @@ class JobTimingTests {
     }
 
     @Test
+    void timesWhileWritesFailAreRunLateOrMissed() {
+        start(node -> node.cron("0/20 * * * * *"));
+        var healthy = first.faults;
+        first.faults = () -> Fault.LOST;
+        cluster.pass("100s");
+
+        first.faults = healthy;
+        cluster.pass("5s");
+
+        assertThat(cluster.times()).containsExactly("00:01:20", "00:01:40", "00:02:00");
+        assertThat(passed()).containsExactly("NO_LEADER 2 00:00:40-00:01:00");
+    }
+
+    @Test
     void aRateBehindABusySchedulerSkipsPeriodsAndThenKeepsItsDistance() {
         start(node -> node.fixedRate(Duration.ofMinutes(10), Duration.ZERO));
         first.submit(() -> cluster.pass("29m"));
