@@ -32,7 +32,8 @@ import org.springframework.util.ReflectionUtils;
  *
  * <p>Such a node remains a last resort, so that the name's other work and direct calls still run if the jobs are off everywhere.
  */
-final class IdleNames implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton {
+final class IdleNames
+        implements BeanPostProcessor, AopInfrastructureBean, BeanFactoryAware, SmartInitializingSingleton {
 
     private final LeaderOnlyRules rules = new LeaderOnlyRules();
 
