@@ -62,6 +62,20 @@
             <artifactId>awaitility</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- Adds no classes. It makes a parallel build start the sample, whose tests take longest, before this module. -->
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>omnipaxos-spring-boot-starter-test</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
     </dependencies>
 
     <build>
