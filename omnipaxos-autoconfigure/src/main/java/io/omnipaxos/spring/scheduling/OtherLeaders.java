@@ -62,7 +62,7 @@ final class OtherLeaders {
         }
         compareZones(record);
         Leader leader = leadership.isLeader() ? null : leadership.leader().orElse(null);
-        boolean adopted = leader != null && record.turn().token() >= Math.max(1, tokenOf(leader));
+        boolean adopted = leader != null && hasAdopted(leader, record, options, environment);
         boolean hasRecord = environment.hasRecords()
                 && timers.stream().anyMatch(timer -> timer.schedule().isRecorded());
         boolean lacks =
@@ -99,11 +99,12 @@ final class OtherLeaders {
         return now - switchedOffSince >= ROLLOUT_MILLIS ? switchedOffSince : NEVER;
     }
 
-    /** The ballot of a name carries the token of its holder. */
-    private long tokenOf(Leader leader) {
-        return options.leadership().isEmpty()
+    /** A leader that has the job adopts its record at once. The ballot of a name carries the token of its holder. */
+    static boolean hasAdopted(Leader leader, JobRecord record, JobOptions options, JobEnvironment environment) {
+        long token = options.leadership().isEmpty()
                 ? environment.records().leaderToken()
                 : leader.ballot().n();
+        return record.turn().token() >= Math.max(1, token);
     }
 
     private boolean isSwitchedOff(JobRecord record) {

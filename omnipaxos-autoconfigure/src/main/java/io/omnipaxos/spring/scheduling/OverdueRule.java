@@ -75,7 +75,8 @@ final class OverdueRule {
         Leader leader = leadership.leader().orElse(null);
         knownLeaderSince = Objects.equals(leader, knownLeader) ? knownLeaderSince : now;
         knownLeader = leader;
-        boolean adopted = leader != null && (tenure.isAdmitting() || hasAdopted(leader, record));
+        boolean adopted = leader != null
+                && (tenure.isAdmitting() || OtherLeaders.hasAdopted(leader, record, options, environment));
         boolean trusted = leader != null && !servesHere(record) && (adopted || !environment.adoptsAllJobs());
         trustedUntil = trusted || tenure.isDraining() ? now : Math.min(trustedUntil, now);
         if (record.paused() || tenure.isDraining() || timers.isEmpty()) {
@@ -139,14 +140,6 @@ final class OverdueRule {
     private boolean servesHere(JobRecord record) {
         long token = record.turn().token();
         return tenure.isAdmitting() && (token == 0 || token == tenure.token() || writer.isFailing());
-    }
-
-    /** A leader that has the job adopts its record at once. The ballot of a name carries the token of its holder. */
-    private boolean hasAdopted(Leader leader, JobRecord record) {
-        long token = options.leadership().isEmpty()
-                ? environment.records().leaderToken()
-                : leader.ballot().n();
-        return record.turn().token() >= Math.max(1, token);
     }
 
     /** @param progress when the oldest unfinished run started, or when a later one ended */
