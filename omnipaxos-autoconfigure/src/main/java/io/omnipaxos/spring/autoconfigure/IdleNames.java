@@ -12,7 +12,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -65,12 +64,8 @@ final class IdleNames
 
     @Override
     public void afterSingletonsInstantiated() {
-        for (String beanName : beans().getBeanNamesForType(Object.class, true, false)) {
-            Class<?> type = AutoProxyUtils.determineTargetClass(beans(), beanName);
-            if (type != null) {
-                scheduledNames(type).keySet().forEach(name -> expect(name, beanName));
-            }
-        }
+        OwnAnnotations.beansIn(beans())
+                .forEach((beanName, type) -> scheduledNames(type).keySet().forEach(name -> expect(name, beanName)));
         publishTo(beans().getBeanProvider(Coordinator.class).getIfAvailable());
     }
 

@@ -12,7 +12,6 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
@@ -26,7 +25,6 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Warns at startup of leader-only scheduled methods that Spring has not scheduled. No job exists for them that could be overdue. */
@@ -52,13 +50,13 @@ final class UnscheduledJobsCheck implements ApplicationListener<ContextRefreshed
         }
         List<String> all = new ArrayList<>();
         List<String> lazy = new ArrayList<>();
-        for (String bean : beanFactory.getBeanNamesForType(Object.class, true, false)) {
-            List<String> jobs = jobsOf(bean);
+        OwnAnnotations.beansIn(beanFactory).forEach((bean, type) -> {
+            List<String> jobs = jobsOf(bean, type);
             all.addAll(jobs);
             if (!jobs.isEmpty() && beanFactory.isSingleton(bean) && !beanFactory.containsSingleton(bean)) {
                 lazy.addAll(jobs);
             }
-        }
+        });
         if (!all.isEmpty() && !isSchedulingEnabled()) {
             LOGGER.atLevel(isSwitchedOffByCondition() ? Level.INFO : Level.WARN)
                     .log(
@@ -73,12 +71,7 @@ final class UnscheduledJobsCheck implements ApplicationListener<ContextRefreshed
         }
     }
 
-    private List<String> jobsOf(String bean) {
-        Class<?> target = AutoProxyUtils.determineTargetClass(beanFactory, bean);
-        if (target == null || !OwnAnnotations.mayBeOn(target)) {
-            return List.of();
-        }
-        Class<?> type = ClassUtils.getUserClass(target);
+    private List<String> jobsOf(String bean, Class<?> type) {
         return Arrays.stream(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
                 .filter(method -> rules.otherwise(type, method) != null && hasSchedule(method))
                 .map(method -> bean + "." + method.getName())

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.callback;
 
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.names.LeadershipNames;
 import io.omnipaxos.spring.scope.TenureScope;
 import java.util.ArrayList;
@@ -36,15 +37,18 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
     public void afterSingletonsInstantiated() {
         List<StartupFault> faults = new ArrayList<>();
         LeadershipNames names = new LeadershipNames(beanFactory);
-        for (String beanName : beanFactory.getBeanNamesForType(Object.class, true, false)) {
-            Class<?> type = AutoProxyUtils.determineTargetClass(beanFactory, beanName);
-            CallbackMethods methods = CallbackMethods.of(type == null ? Object.class : ClassUtils.getUserClass(type));
+        OwnAnnotations.beansIn(beanFactory).forEach((beanName, type) -> {
+            CallbackMethods methods = CallbackMethods.of(type);
             faults.addAll(methods.faults());
             faults.addAll(methods.declare(names));
             if (!methods.isEmpty() && !beanFactory.isSingleton(beanName)) {
                 faults.add(methods.scopeFault(beanName));
             }
-            if (type != null && isOfOneLeadership(beanName)) {
+        });
+        for (String beanName : beanFactory.getBeanDefinitionNames()) {
+            Class<?> type =
+                    isOfOneLeadership(beanName) ? AutoProxyUtils.determineTargetClass(beanFactory, beanName) : null;
+            if (type != null) {
                 warnOfTimes(ClassUtils.getUserClass(type));
             }
         }
@@ -63,10 +67,8 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
         if (child == beanFactory || child.getBeanNamesForType(CallbackPostProcessor.class, true, false).length > 0) {
             return;
         }
-        for (String beanName : child.getBeanNamesForType(Object.class, true, false)) {
-            Class<?> type = AutoProxyUtils.determineTargetClass(child, beanName);
-            if (type != null
-                    && !CallbackMethods.of(ClassUtils.getUserClass(type)).isEmpty()) {
+        OwnAnnotations.beansIn(child).forEach((beanName, type) -> {
+            if (!CallbackMethods.of(type).isEmpty()) {
                 LOGGER.warn(
                         "The leadership callbacks of bean '{}' are never called: child context {} does not include the"
                                 + " OmniPaxos auto-configuration. Add @ImportAutoConfiguration(OmniPaxosAutoConfiguration.class)"
@@ -74,13 +76,12 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
                         beanName,
                         context.getDisplayName());
             }
-        }
+        });
     }
 
     private boolean isOfOneLeadership(String beanName) {
-        return beanFactory.containsBeanDefinition(beanName)
-                && TenureScope.NAME.equals(
-                        beanFactory.getMergedBeanDefinition(beanName).getScope());
+        return TenureScope.NAME.equals(
+                beanFactory.getMergedBeanDefinition(beanName).getScope());
     }
 
     /** Spring looks for them when it makes the bean, which is when something else uses it. */

@@ -7,6 +7,7 @@ import io.omnipaxos.spring.LeaderRevokedEvent;
 import io.omnipaxos.spring.NamedLeaderChangedEvent;
 import io.omnipaxos.spring.NamedLeaderElectedEvent;
 import io.omnipaxos.spring.NamedLeaderRevokedEvent;
+import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.guard.OwnAnnotations;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -61,17 +62,26 @@ public final class EagerCallbackBeans implements LazyInitializationExcludeFilter
             return OwnAnnotations.mayBeOn(type)
                     || AnnotatedElementUtils.hasAnnotation(type, LeaderLifecycle.class)
                     || isNeeded(type);
-        } catch (IllegalStateException | LinkageError | TypeNotPresentException classMissing) {
-            // The method mentions a class for a library that this application does not have.
+        } catch (OmniPaxosStartupException classMissing) {
+            // The method may choose this class only if the application has the library that the class needs.
             return false;
         }
     }
 
     private static boolean isNeeded(Class<?> beanType) {
-        return !CallbackMethods.of(beanType).isEmpty()
-                || isEvent(GenericTypeResolver.resolveTypeArgument(beanType, ApplicationListener.class))
-                || Stream.of(ReflectionUtils.getUniqueDeclaredMethods(beanType, ReflectionUtils.USER_DECLARED_METHODS))
-                        .anyMatch(EagerCallbackBeans::listens);
+        return !CallbackMethods.of(beanType).isEmpty() || isListener(beanType);
+    }
+
+    private static boolean isListener(Class<?> beanType) {
+        try {
+            return isEvent(GenericTypeResolver.resolveTypeArgument(beanType, ApplicationListener.class))
+                    || Stream.of(ReflectionUtils.getUniqueDeclaredMethods(
+                                    beanType, ReflectionUtils.USER_DECLARED_METHODS))
+                            .anyMatch(EagerCallbackBeans::listens);
+        } catch (IllegalStateException | LinkageError | TypeNotPresentException classMissing) {
+            // Spring finds no listeners in such a class either.
+            return false;
+        }
     }
 
     private static boolean listens(Method method) {

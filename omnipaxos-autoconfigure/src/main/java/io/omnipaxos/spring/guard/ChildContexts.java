@@ -42,7 +42,7 @@ public final class ChildContexts implements ApplicationListener<ContextRefreshed
 
     private void check(ConfigurableListableBeanFactory beanFactory, String child) {
         List<StartupFault> faults = new ArrayList<>();
-        LeaderOnlyVerifier.candidates(beanFactory).forEach((beanName, type) -> {
+        OwnAnnotations.beansIn(beanFactory).forEach((beanName, type) -> {
             if (!rules.of(type).isEmpty()) {
                 faults.add(new StartupFault(
                         "The bean '" + beanName + "' of " + type.getName()

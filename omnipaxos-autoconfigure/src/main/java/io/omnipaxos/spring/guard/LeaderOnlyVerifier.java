@@ -7,9 +7,7 @@ import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +16,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.util.ClassUtils;
 
 /**
  * Checks the types of all beans at start-up, also of lazy, scoped and prototype ones, which the post-processor meets
@@ -51,22 +47,10 @@ public final class LeaderOnlyVerifier implements SmartInitializingSingleton {
     @Override
     public void afterSingletonsInstantiated() {
         List<StartupFault> faults = new ArrayList<>();
-        candidates(beanFactory).forEach((beanName, type) -> check(beanName, type, faults));
+        OwnAnnotations.beansIn(beanFactory).forEach((beanName, type) -> check(beanName, type, faults));
         if (!faults.isEmpty()) {
             throw new OmniPaxosStartupException(faults.stream().distinct().toList());
         }
-    }
-
-    /** The beans that may have leader-only methods, each with the class that was written for it. */
-    static Map<String, Class<?>> candidates(ConfigurableListableBeanFactory beanFactory) {
-        Map<String, Class<?>> candidates = new LinkedHashMap<>();
-        for (String beanName : beanFactory.getBeanNamesForType(Object.class, true, false)) {
-            Class<?> type = AutoProxyUtils.determineTargetClass(beanFactory, beanName);
-            if (type != null && LeaderOnlyRules.isCandidate(type)) {
-                candidates.put(beanName, ClassUtils.getUserClass(type));
-            }
-        }
-        return candidates;
     }
 
     private void check(String beanName, Class<?> type, List<StartupFault> faults) {

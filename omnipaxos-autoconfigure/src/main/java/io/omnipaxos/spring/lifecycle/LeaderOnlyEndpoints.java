@@ -3,20 +3,19 @@ package io.omnipaxos.spring.lifecycle;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.LeaderOnlyRules;
+import io.omnipaxos.spring.guard.OwnAnnotations;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
@@ -69,9 +68,7 @@ public final class LeaderOnlyEndpoints {
     }
 
     private boolean hasLeaderOnlyListeners() {
-        return Stream.of(beanFactory.getBeanNamesForType(Object.class, true, false))
-                .map(name -> AutoProxyUtils.determineTargetClass(beanFactory, name))
-                .anyMatch(type -> type != null && rules.hasMessageListeners(type));
+        return OwnAnnotations.beansIn(beanFactory).values().stream().anyMatch(rules::hasMessageListeners);
     }
 
     /** The arguments are the endpoint, the container factory and, optionally, whether to start the container at once. */

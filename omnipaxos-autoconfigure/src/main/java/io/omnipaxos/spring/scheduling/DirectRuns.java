@@ -14,6 +14,7 @@ import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.Turn;
 import io.omnipaxos.spring.guard.LeaderOnlyRules;
+import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -29,7 +30,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -39,7 +39,6 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.support.NoOpTaskScheduler;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Gives a job an ordinary {@link Run} on the calling thread, without a claim in the log. It finds jobs whether or not they have timers. */
@@ -80,10 +79,8 @@ final class DirectRuns implements JobRunner {
 
     private SortedMap<String, Target> jobs() {
         SortedMap<String, Target> jobs = new TreeMap<>();
-        for (String bean : beans.getBeanNamesForType(Object.class, true, false)) {
-            Class<?> target = AutoProxyUtils.determineTargetClass(beans, bean);
-            if (target != null && !ScopedProxyUtils.isScopedTarget(bean)) {
-                Class<?> type = ClassUtils.getUserClass(target);
+        OwnAnnotations.beansIn(beans).forEach((bean, type) -> {
+            if (!ScopedProxyUtils.isScopedTarget(bean)) {
                 ReflectionUtils.MethodFilter isJob =
                         method -> rules.otherwise(type, method) != null && TimerCalls.isScheduled(method);
                 for (Method method : MethodIntrospector.selectMethods(type, isJob)) {
@@ -93,7 +90,7 @@ final class DirectRuns implements JobRunner {
                     jobs.putIfAbsent(name, new Target(bean, method, leadership));
                 }
             }
-        }
+        });
         return jobs;
     }
 
