@@ -53,13 +53,13 @@ class MixedVersionsIT {
     }
 
     @Test
-    void theSecondReleaseIsUpdatedAndRolledBack() throws IOException {
-        updateAndRollBack("0.2.0");
+    void theThirdReleaseIsUpdatedAndRolledBack() throws IOException {
+        updateAndRollBack("0.3.0");
     }
 
     @Test
-    void theThirdReleaseIsUpdatedAndRolledBack() throws IOException {
-        updateAndRollBack("0.3.0");
+    void theFourthReleaseIsUpdatedAndRolledBack() throws IOException {
+        updateAndRollBack("0.4.0");
     }
 
     @Test

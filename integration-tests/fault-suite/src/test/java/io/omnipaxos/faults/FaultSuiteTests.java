@@ -56,7 +56,7 @@ class FaultSuiteTests {
     @Test
     void previousReleaseSharesADatabaseDuringAnUpdateAndARollback() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
-        String release = "../../omnipaxos-autoconfigure/src/released/0.3.0";
+        String release = "../../omnipaxos-autoconfigure/src/released/0.4.0";
 
         run(Map.of("target", "postgresql", "seed", "4", "kinds", "rolling-update", "release", release));
     }

@@ -12,22 +12,22 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Exports the tables of database mode as {@code INSERT} statements for H2. */
+/** Exports tables as {@code INSERT} statements for H2. */
 final class DatabaseRows {
 
-    private static final List<String> TABLES =
+    static final List<String> LOG_TABLES =
             List.of("omnipaxos_cluster", "omnipaxos_session", "omnipaxos_snapshot", "omnipaxos_log");
 
     private DatabaseRows() {}
 
     /** Returns one statement per row. Reads one consistent state, even while replicas write. */
-    static List<String> export(DataSource database) {
+    static List<String> export(DataSource database, List<String> tables) {
         TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(database));
         transaction.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
         JdbcTemplate jdbc = new JdbcTemplate(database);
         List<String> statements = new ArrayList<>();
         transaction.executeWithoutResult(status -> {
-            for (String table : TABLES) {
+            for (String table : tables) {
                 statements.addAll(
                         jdbc.query("SELECT * FROM " + table + " ORDER BY 2", (row, number) -> insert(table, row)));
             }

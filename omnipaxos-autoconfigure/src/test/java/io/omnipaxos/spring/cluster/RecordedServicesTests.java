@@ -31,7 +31,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * new release.
  */
 @ParameterizedClass
-@ValueSource(strings = "0.3.0")
+@ValueSource(strings = {"0.3.0", "0.4.0"})
 class RecordedServicesTests {
 
     private static final String IN_MEMORY = "omnipaxos.storage.type=memory";
@@ -49,8 +49,7 @@ class RecordedServicesTests {
     void continuesFromTheRowsInTheReleasedSchema() throws Exception {
         DataSource database = emptyDatabase();
         ResourceDatabasePopulator scripts = new ResourceDatabasePopulator(
-                new ByteArrayResource(releasedSchema()),
-                new FileSystemResource(recorded.resolve("database-1/rows.sql")));
+                releasedSchema(release, "database"), new FileSystemResource(recorded.resolve("database-1/rows.sql")));
         scripts.setSqlScriptEncoding(StandardCharsets.UTF_8.name());
         scripts.execute(database);
 
@@ -105,21 +104,22 @@ class RecordedServicesTests {
                 .allSatisfy((fence, token) -> assertThat(token).as(fence).isGreaterThan(lastIndex));
         assertThat(application.node().featureLevel())
                 .as("a rollback stays possible")
-                .isEqualTo(2);
+                .isEqualTo(release.equals("0.3.0") ? 2 : 3);
     }
 
     private String restoreFrom(String source) {
         return "omnipaxos.recovery.restore-from=" + recorded.resolve("backup-1/" + source + ".backup");
     }
 
-    private byte[] releasedSchema() throws IOException {
+    static ByteArrayResource releasedSchema(String release, String folder) throws IOException {
         Path jar = Path.of("src", "released", release, "omnipaxos-autoconfigure-" + release + ".jar");
         try (FileSystem content = FileSystems.newFileSystem(jar)) {
-            return Files.readAllBytes(content.getPath("io/omnipaxos/spring/database/schema-h2.sql"));
+            return new ByteArrayResource(
+                    Files.readAllBytes(content.getPath("io/omnipaxos/spring", folder, "schema-h2.sql")));
         }
     }
 
-    private static DataSource emptyDatabase() {
+    static DataSource emptyDatabase() {
         return new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
     }
 
@@ -142,7 +142,8 @@ class RecordedServicesTests {
                                         .queryForObject("SELECT MIN(log_position) FROM omnipaxos_log", Long.class)
                                 > 1);
                 recordState(leader, target, "database");
-                Files.write(newFile(target, "database-1/rows.sql"), DatabaseRows.export(database));
+                Files.write(
+                        newFile(target, "database-1/rows.sql"), DatabaseRows.export(database, DatabaseRows.LOG_TABLES));
                 recordBackup(leader, target, "database");
             }
         }
@@ -173,7 +174,7 @@ class RecordedServicesTests {
         }
     }
 
-    private static Path newFile(Path directory, String name) throws IOException {
+    static Path newFile(Path directory, String name) throws IOException {
         Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         return file;

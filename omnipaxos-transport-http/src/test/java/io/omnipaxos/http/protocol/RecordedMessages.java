@@ -4,6 +4,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.internal.directory.NodeProfile;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.Fingerprint;
 import io.omnipaxos.log.LeadershipEntry;
@@ -27,8 +28,10 @@ import io.omnipaxos.message.LearningMessage.Fingerprints;
 import io.omnipaxos.message.LearningMessage.Handshake;
 import io.omnipaxos.message.LearningMessage.Introduction;
 import io.omnipaxos.message.LearningMessage.IntroductionAnswer;
+import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
 import io.omnipaxos.message.LearningMessage.SnapshotPiece;
+import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.LeaseMessage.Released;
@@ -96,13 +99,24 @@ final class RecordedMessages {
             case "0.1.0" -> ofFirstRelease();
             case "0.2.0" -> ofSecondRelease();
             case "0.3.0" -> ofThirdRelease();
+            case "0.4.0" -> ofFourthRelease();
             default -> throw new IllegalArgumentException("Unknown release " + release);
         };
     }
 
     /** Returns the messages to record for a new release. */
     static Map<String, Message> current() {
-        return ofThirdRelease();
+        return ofFourthRelease();
+    }
+
+    private static Map<String, Message> ofFourthRelease() {
+        NodeProfile profile = new NodeProfile("größe-1", "2.7.1", -5, 1L << 40);
+        Map<String, Message> all = ofThirdRelease();
+        all.put("announcement, with a profile", new Announcement("0.4.0", 3, 3, false, 7, 0, profile));
+        all.put("sessionAges", new SessionAges(12, new TreeMap<>(Map.of(2L, 0L, 70_000L, 1L << 40))));
+        all.put("stopping", new Stopping(false));
+        all.put("stopping, draining", new Stopping(true));
+        return all;
     }
 
     private static Map<String, Message> ofThirdRelease() {

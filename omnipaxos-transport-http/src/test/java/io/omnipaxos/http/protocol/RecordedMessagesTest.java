@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of each release and of this version understand each other's messages, so that one can be updated after the other. */
 @ParameterizedClass
-@ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0"})
+@ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0"})
 class RecordedMessagesTest {
 
     private final MessageCodec codec = new MessageCodec(RecordedMessages.MAX_BYTES);
@@ -64,6 +64,7 @@ class RecordedMessagesTest {
 
     @Test
     void theReleaseIgnoresNewerKindsOfMessages() throws Exception {
+        assumeThat(version).isIn("0.1.0", "0.2.0", "0.3.0");
         try (ReleasedNode release = new ReleasedNode(version)) {
             for (Message newer : List.of(new Stopping(true), new SessionAges(3, new TreeMap<>(Map.of(2L, 1L))))) {
                 byte[] understood = release.passOnMessages(codec.encode(RecordedMessages.batchOf(newer)));

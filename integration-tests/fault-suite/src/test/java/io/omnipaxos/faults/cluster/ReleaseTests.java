@@ -18,14 +18,14 @@ class ReleaseTests {
     @ParameterizedTest
     @ValueSource(strings = {"io/omnipaxos/node/OmniPaxosNode.class", "io/omnipaxos/spring/LeaderOnly.class"})
     void recordedJarsReplaceTheCurrentClasses(String file) throws IOException {
-        Release release = Release.recorded(Path.of("../../omnipaxos-autoconfigure/src/released/0.3.0"));
+        Release release = Release.recorded(Path.of("../../omnipaxos-autoconfigure/src/released/0.4.0"));
 
         try (URLClassLoader loader = new URLClassLoader(release.urls(), null)) {
             assertThat(Collections.list(loader.getResources(file)))
                     .map(URL::toString)
                     .singleElement()
                     .asString()
-                    .contains("/released/0.3.0/");
+                    .contains("/released/0.4.0/");
         }
     }
 }
