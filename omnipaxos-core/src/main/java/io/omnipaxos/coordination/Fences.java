@@ -24,7 +24,8 @@ final class Fences {
     /** @param admissions those of the name, or null for a lock */
     Admission.Scope bind(Fence fence, @Nullable Admissions admissions) {
         Bound bound = new Bound(this, fence, admissions, new AtomicBoolean());
-        Admission.Scope scope = Nesting.enter(bound);
+        Admission.Scope scope =
+                fence.kind() == Fence.Kind.LOCK ? Nesting.enterLock(bound, fence.name()) : Nesting.enter(bound);
         return () -> {
             bound.closed().set(true);
             scope.close();

@@ -1,5 +1,6 @@
 package io.omnipaxos.leadership;
 
+import io.omnipaxos.internal.concurrent.Confinement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       unwrapped, and must {@linkplain #wrap wrap} it before it stores or queues it.
  *   <li>A stage that is chained directly to a future of a replicated map inherits it, unless it is an asynchronous
  *       stage or other code is waiting on the same future.
+ *   <li>A task that is submitted by a callback after a transaction's commit or rollback inherits only the tokens of
+ *       leaderships. It has none of the locks around that transaction, and its own transactions are not fenced.
  *   <li>Delayed and recurring tasks of a {@code TaskScheduler} bean do not, even if its decorator propagates context.
  *   <li>Micrometer's {@code ContextSnapshot} carries it under the key {@code omnipaxos.work}. With Reactor's automatic
  *       propagation, a {@code Flux.interval} therefore keeps the token of the work that subscribed to it.
@@ -38,18 +41,28 @@ public final class WorkContext {
 
     private final Map<Key<?>, Object> values;
 
+    /** The period in which this context was captured. The context of a thread has none. */
+    private final @Nullable Confinement confinement;
+
     /** @param scoped the context of the thread's open scopes, which differs from the current one after {@link #override} */
     private record State(WorkContext current, WorkContext scoped) {
         static final State NONE = new State(EMPTY, EMPTY);
     }
 
     private WorkContext(Map<Key<?>, Object> values) {
+        this(values, null);
+    }
+
+    private WorkContext(Map<Key<?>, Object> values, @Nullable Confinement confinement) {
         this.values = values;
+        this.confinement = confinement;
     }
 
     /** Returns the context of the calling thread, which is empty outside leader-only work. */
     public static WorkContext current() {
-        return state().current();
+        WorkContext current = state().current();
+        Confinement confinement = current.isEmpty() ? null : Confinement.current();
+        return confinement == null ? current : new WorkContext(current.values, confinement);
     }
 
     /** Returns the context without tokens, for a task that is independent of the leader-only work that starts it. */
@@ -72,16 +85,35 @@ public final class WorkContext {
         if (isEmpty() || other.isEmpty()) {
             return isEmpty() ? other : this;
         }
-        Map<Key<?>, Object> both = new HashMap<>(values);
-        both.putAll(other.values);
-        return new WorkContext(both);
+        Map<Key<?>, Object> both = new HashMap<>(forThisThread().values);
+        both.putAll(other.forThisThread().values);
+        return new WorkContext(both, Confinement.current());
     }
 
     /** Replaces the context of the calling thread until that thread closes the scope. */
     public Admission.Scope bind() {
         State before = state();
-        set(new State(this, this));
-        return () -> set(before);
+        WorkContext bound = forThisThread();
+        set(new State(bound, bound));
+        if (confinement == null || confinement.isHere()) {
+            return () -> set(before);
+        }
+        Runnable endTask = confinement.beginTask();
+        return () -> {
+            endTask.run();
+            set(before);
+        };
+    }
+
+    private WorkContext forThisThread() {
+        if (confinement == null) {
+            return this;
+        }
+        Map<Key<?>, Object> inherited = new HashMap<>(values);
+        if (!confinement.isHere()) {
+            inherited.values().removeIf(confinement::covers);
+        }
+        return inherited.isEmpty() ? EMPTY : new WorkContext(inherited);
     }
 
     /** Returns a task that runs in this context on any thread. */
@@ -112,7 +144,7 @@ public final class WorkContext {
      */
     public static void override(@Nullable WorkContext context) {
         WorkContext scoped = state().scoped();
-        set(new State(context == null ? scoped : context, scoped));
+        set(new State(context == null ? scoped : context.forThisThread(), scoped));
     }
 
     private static State state() {
@@ -150,7 +182,7 @@ public final class WorkContext {
         /** Returns the value for the calling thread, or null. */
         @SuppressWarnings("unchecked")
         public @Nullable T get() {
-            return (T) current().values.get(this);
+            return (T) state().current().values.get(this);
         }
 
         /** Sets the value until the calling thread closes the scope. Scopes of different keys can close in any order. */
