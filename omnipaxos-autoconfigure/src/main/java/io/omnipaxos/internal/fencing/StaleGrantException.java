@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.admission.Nesting;
 import io.omnipaxos.spring.StaleTokenException;
 
 /** A refused fenced transaction. It has a message of its own, because the row may be gone or show no higher token. */
@@ -15,15 +16,20 @@ final class StaleGrantException extends StaleTokenException {
     }
 
     static StaleGrantException superseded(Resource resource, long token, long newestToken) {
-        return refused(resource, token, newestToken, "the fencing table has token " + newestToken);
+        return lost(resource, token, newestToken, "the fencing table has token " + newestToken);
     }
 
     static StaleGrantException ended(Resource resource, long token) {
-        return refused(resource, token, token, "its leadership or lock has ended");
+        return lost(resource, token, token, "its leadership or lock has ended");
     }
 
     static StaleGrantException stopped(Resource job, long token) {
         return refused(job, token, token, "its run has timed out or was cancelled");
+    }
+
+    private static StaleGrantException lost(Resource resource, long token, long newestToken, String reason) {
+        StaleGrantException refused = refused(resource, token, newestToken, reason);
+        return resource.kind() == Resource.Kind.LOCK ? refused.withAdvice(Nesting.ADVICE_FOR_LATE_TASKS) : refused;
     }
 
     private static StaleGrantException refused(Resource resource, long token, long newestToken, String reason) {

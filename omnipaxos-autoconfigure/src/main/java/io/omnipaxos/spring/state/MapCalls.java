@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.state;
 
+import io.omnipaxos.admission.Nesting;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.AppendException;
@@ -146,6 +147,11 @@ final class MapCalls {
     }
 
     private static String wordsOf(AppendException failure) {
+        if (failure.outcome() == Outcome.STALE_TOKEN
+                && WorkContext.current().values(Object.class).stream()
+                        .anyMatch(value -> Nesting.lockKey(value) != null)) {
+            return failure.getMessage() + ". " + Nesting.ADVICE_FOR_LATE_TASKS;
+        }
         return failure.outcome() == Outcome.TOO_LARGE
                 ? failure.getMessage() + "; raise omnipaxos.transport.max-message-size on all nodes"
                 : String.valueOf(failure.getMessage());
