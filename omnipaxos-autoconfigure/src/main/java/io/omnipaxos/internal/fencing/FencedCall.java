@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.concurrent.Confinement;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.lang.reflect.Array;
@@ -54,7 +55,8 @@ final class FencedCall {
     @SuppressWarnings("try")
     static @Nullable Object proceed(Continuation invocation, FencedMethod method, Grant grant) throws Throwable {
         for (FencedCall outer : WorkContext.current().values(FencedCall.class)) {
-            if (!outer.grant.isSameAs(grant)) {
+            // The tasks of this call would not inherit a confined grant.
+            if (!outer.grant.isSameAs(grant) || Confinement.isConfined(outer)) {
                 continue;
             }
             // The grant of a leadership does not end with its call.
