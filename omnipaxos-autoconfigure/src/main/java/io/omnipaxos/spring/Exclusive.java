@@ -27,6 +27,12 @@ import java.lang.annotation.Target;
  * Parallel branches enter one at a time, each within its {@link #waitFor}. A nested call that outlives its caller keeps
  * the lock until it ends. Code that holds the key through {@code FencedLocks} is not part of the chain.
  *
+ * <h2>Work after the commit</h2>
+ *
+ * <p>The callbacks that follow a commit or rollback, such as a {@code @TransactionalEventListener}, run under the lock. The
+ * tasks and {@code @Async} methods that they submit do not inherit it, and are not fenced by it. One that takes the same
+ * key itself waits for at least ten seconds, regardless of {@link #waitFor}, because its submitter still has the lock.
+ *
  * <h2>Order with other advice</h2>
  *
  * <ul>

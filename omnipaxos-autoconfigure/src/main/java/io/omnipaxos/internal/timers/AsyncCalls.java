@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.timers;
 
+import io.omnipaxos.internal.concurrent.Confinement;
 import io.omnipaxos.leadership.WorkContext;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -17,14 +18,14 @@ public final class AsyncCalls {
     /** Adds a call to the calling thread's work, if that counts them. */
     public static void submitted(Method method) {
         AsyncCalls calls = CURRENT.get();
-        if (calls != null) {
+        if (calls != null && !Confinement.isConfined(calls)) {
             calls.open.merge(method, 1, Integer::sum);
         }
     }
 
     public static void returned(Method method) {
         AsyncCalls calls = CURRENT.get();
-        if (calls != null) {
+        if (calls != null && !Confinement.isConfined(calls)) {
             calls.open.computeIfPresent(method, (called, count) -> count == 1 ? null : count - 1);
         }
     }

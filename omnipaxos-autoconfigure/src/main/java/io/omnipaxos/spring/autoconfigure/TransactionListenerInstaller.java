@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.fencing.AfterCommitTasks;
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.locks.TransactionWatcher;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
@@ -19,6 +20,7 @@ final class TransactionListenerInstaller implements DestructionAwareBeanPostProc
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         TransactionWatcher.addTo(bean);
+        AfterCommitTasks.addTo(bean);
         Fencing.listenTo(beanName, bean);
         return bean;
     }

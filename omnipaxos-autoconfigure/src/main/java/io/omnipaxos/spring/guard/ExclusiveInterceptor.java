@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.concurrent.Confinement;
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
 import io.omnipaxos.leadership.Admission;
@@ -8,6 +10,7 @@ import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
 import io.omnipaxos.spring.LockLostException;
 import io.omnipaxos.spring.LockTakenException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +30,9 @@ import org.springframework.aop.ProxyMethodInvocation;
 final class ExclusiveInterceptor implements MethodInterceptor {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ExclusiveInterceptor.class);
+
+    /** The least wait of a task that a holder of the same key has submitted after its commit, and so just before its release. */
+    private static final Duration WAIT_FOR_SUBMITTER = Duration.ofSeconds(10);
 
     private final Function<MethodInvocation, ExclusiveMethod> methods;
     private final Supplier<FencedLocks> locks;
@@ -144,6 +150,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         private final String key;
         private final FencedLocks source = locks.get();
         private final FencedLocks lender;
+        private final Duration waitFor;
         private final ExclusiveObserver.Call observed;
         private final MethodInvocation invocation;
         private final @Nullable CallObserver caller = CallObserver.CURRENT.get();
@@ -154,6 +161,10 @@ final class ExclusiveInterceptor implements MethodInterceptor {
             this.key = method.key(invocation.getArguments());
             ExclusiveCall enclosing = CallChain.current().innermost(call -> call.has(source, key));
             this.lender = enclosing == null ? source : enclosing.forNestedCalls();
+            boolean followsHolder = Confinement.wasWithheld(value -> key.equals(Nesting.lockKey(value)));
+            this.waitFor = followsHolder && method.waitFor().compareTo(WAIT_FOR_SUBMITTER) < 0
+                    ? WAIT_FOR_SUBMITTER
+                    : method.waitFor();
             this.observed = observer.get().start(method.name());
         }
 
@@ -162,7 +173,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         ExclusiveCall await() {
             Optional<FencedLock> lock;
             try {
-                lock = lender.tryLock(key, method.waitFor());
+                lock = lender.tryLock(key, waitFor);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 throw failed(new LockException(
@@ -179,7 +190,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         CompletableFuture<@Nullable GuardedCall> send() {
             CompletableFuture<Optional<FencedLock>> request;
             try {
-                request = lender.acquire(key, method.waitFor());
+                request = lender.acquire(key, waitFor);
             } catch (RuntimeException failure) {
                 throw failed(failure);
             }
@@ -226,9 +237,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
                 }
                 return null;
             }
-            String waited = method.waitFor().isZero()
-                    ? ""
-                    : " after " + method.waitFor().toMillis() + " ms";
+            String waited = waitFor.isZero() ? "" : " after " + waitFor.toMillis() + " ms";
             throw new LockTakenException(key, method + " did not run: lock '" + key + "' is taken" + waited);
         }
     }

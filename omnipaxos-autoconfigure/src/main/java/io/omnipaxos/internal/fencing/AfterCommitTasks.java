@@ -1,0 +1,87 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.concurrent.Confinement;
+import io.omnipaxos.internal.timers.AsyncCalls;
+import io.omnipaxos.internal.transaction.Listeners;
+import io.omnipaxos.leadership.WorkContext;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.Ordered;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Separates the tasks that a transaction's callbacks submit after its completion from the call around that transaction. They react
+ * to a result that is final, and the call does not wait for them. Refusing one would lose its effect without preventing a repetition.
+ *
+ * <p>Such a task inherits no lock, no grant and no part in a job's run. It keeps the token of a leadership, which outlasts the call.
+ * The callbacks themselves keep everything.
+ */
+public final class AfterCommitTasks implements TransactionExecutionListener {
+
+    private AfterCommitTasks() {}
+
+    /** Does nothing unless the bean is a transaction manager. */
+    public static void addTo(Object bean) {
+        Listeners.ensure(
+                bean,
+                AfterCommitTasks.class,
+                manager -> manager instanceof PlatformTransactionManager ? new AfterCommitTasks() : null);
+    }
+
+    @Override
+    public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+        WorkContext context = WorkContext.current();
+        if (context.isEmpty()
+                || failure != null
+                || !transaction.isNewTransaction()
+                || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            return;
+        }
+        List<Object> ofCall = context.values(Object.class).stream()
+                .filter(AfterCommitTasks::isOfCall)
+                .toList();
+        if (!ofCall.isEmpty()) {
+            TransactionSynchronizationManager.registerSynchronization(new FirstCallback(transaction, ofCall));
+        }
+    }
+
+    private static boolean isOfCall(Object value) {
+        return Nesting.lockKey(value) != null
+                || value instanceof Grant
+                || value instanceof FencedCall
+                || value instanceof JobRun
+                || value instanceof AsyncCalls;
+    }
+
+    /** A synchronization, because no listener precedes the callbacks of a commit that fails. */
+    private record FirstCallback(TransactionExecution transaction, List<Object> ofCall)
+            implements TransactionSynchronization {
+
+        @Override
+        public int getOrder() {
+            return Ordered.HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCommit() {
+            confine();
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            if (status != STATUS_COMMITTED) {
+                confine();
+            }
+        }
+
+        /** Spring marks the transaction as completed after its last callback. */
+        private void confine() {
+            Confinement.begin(ofCall, transaction::isCompleted);
+        }
+    }
+}
