@@ -1,7 +1,9 @@
 package io.omnipaxos.internal.jdbc;
 
+import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.DriverDataSource;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -14,6 +16,7 @@ import org.apache.tomcat.jdbc.pool.DataSourceProxy;
 import org.apache.tomcat.jdbc.pool.PooledConnection;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Opens physical connections as a pool does, without waiting for it or counting against its size. */
 public record DirectSource(
@@ -76,12 +79,39 @@ public record DirectSource(
                 return null;
             }
             return new DirectSource(
-                    () -> pool.getUsername() == null
-                            ? physical.getConnection()
-                            : physical.getConnection(pool.getUsername(), pool.getPassword()),
+                    () -> open(pool, physical),
                     pool.getCatalog(),
                     pool.getSchema(),
                     Stream.ofNullable(pool.getConnectionInitSql()).toList());
+        }
+
+        /** Uses reflection, because only later versions of HikariCP have credentials and their provider. */
+        private static Connection open(HikariDataSource pool, DataSource physical) throws SQLException {
+            Object credentials = null;
+            Object provider = get(pool, HikariConfig.class, "getCredentialsProvider");
+            if (provider != null) {
+                credentials =
+                        get(provider, Pools.load("com.zaxxer.hikari.HikariCredentialsProvider"), "getCredentials");
+            } else if (overridesCredentials(pool)) {
+                credentials = get(pool, HikariConfig.class, "getCredentials");
+            }
+            String user = credentials == null
+                    ? pool.getUsername()
+                    : (String) get(credentials, credentials.getClass(), "getUsername");
+            String password = credentials == null
+                    ? pool.getPassword()
+                    : (String) get(credentials, credentials.getClass(), "getPassword");
+            return user == null ? physical.getConnection() : physical.getConnection(user, password);
+        }
+
+        private static boolean overridesCredentials(HikariDataSource pool) {
+            Method getter = ReflectionUtils.findMethod(pool.getClass(), "getCredentials");
+            return getter != null && getter.getDeclaringClass() != HikariConfig.class;
+        }
+
+        private static @Nullable Object get(Object target, @Nullable Class<?> type, String name) {
+            Method getter = type == null ? null : ReflectionUtils.findMethod(type, name);
+            return getter == null ? null : ReflectionUtils.invokeMethod(getter, target);
         }
     }
 

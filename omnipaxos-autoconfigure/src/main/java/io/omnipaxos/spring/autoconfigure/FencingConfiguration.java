@@ -86,6 +86,12 @@ class FencingConfiguration {
             for (String type : PersistenceContexts.REFLECTED_TYPES) {
                 hints.reflection().registerTypeIfPresent(classLoader, type, MemberCategory.INVOKE_DECLARED_METHODS);
             }
+            for (String type : List.of(
+                    "com.zaxxer.hikari.HikariConfig",
+                    "com.zaxxer.hikari.HikariCredentialsProvider",
+                    "com.zaxxer.hikari.util.Credentials")) {
+                hints.reflection().registerTypeIfPresent(classLoader, type, MemberCategory.INVOKE_PUBLIC_METHODS);
+            }
             for (String manager : List.of(
                     "jpa.JpaTransactionManager",
                     "jpa.hibernate.HibernateTransactionManager",
