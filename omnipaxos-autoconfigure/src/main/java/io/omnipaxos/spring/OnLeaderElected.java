@@ -9,7 +9,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Calls the method when this node becomes the leader. A bean that is created while the node leads is called as soon as
- * it exists. Leader-only work may start before the method returns.
+ * it exists. Leader-only work may start before the method returns. At startup, callbacks begin after the context's
+ * refresh and its listeners have finished.
  *
  * <p>The method may take a {@link io.omnipaxos.leadership.Leadership} and a {@link io.omnipaxos.leadership.Tenure}, in
  * any order. The callbacks of a leadership run one at a time on a dedicated thread, in ascending

@@ -4,6 +4,7 @@ import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.actuate.HealthGroup;
+import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.names.NameChecks;
 import io.omnipaxos.spring.node.AdmissionEnd;
 import io.omnipaxos.spring.node.BeanLeadership;
@@ -20,6 +21,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
@@ -76,6 +78,14 @@ class NodeLifecycleConfiguration {
                         "omnipaxos.names.excluded", names.excluded()),
                 name -> omniPaxosKeyedJobs.stream()
                         .anyMatch(jobs -> jobs.find(name).isPresent()));
+    }
+
+    @Bean
+    RefreshGate omniPaxosRefreshGate(
+            LeadershipCallbacks omniPaxosLeadershipCallbacks, ConfigurableApplicationContext context) {
+        RefreshGate gate = new RefreshGate(context);
+        omniPaxosLeadershipCallbacks.setGate(gate::await);
+        return gate;
     }
 
     @Bean

@@ -54,6 +54,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
     private final TenureScope scope;
     private final LongAdder failures;
     private final AtomicBoolean suspended;
+    private final AtomicReference<Runnable> gate;
     private final SuspendableListener dispatcher;
 
     /** Held while callbacks run, by the threads that run them and by no other. */
@@ -98,6 +99,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.name = "";
         this.failures = new LongAdder();
         this.suspended = new AtomicBoolean();
+        this.gate = new AtomicReference<>(() -> {});
         this.dispatcher = new SuspendableListener(new Dispatcher(), suspended::get);
         this.failureListener = new AtomicReference<>((what, thrown) -> {});
     }
@@ -111,6 +113,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.name = name;
         this.failures = unnamed.failures;
         this.suspended = unnamed.suspended;
+        this.gate = unnamed.gate;
         this.dispatcher = new SuspendableListener(new Dispatcher(), suspended::get);
         this.failureListener = unnamed.failureListener;
     }
@@ -158,10 +161,16 @@ public final class LeadershipCallbacks implements LeadershipListener {
         });
     }
 
+    /** Sets an action that precedes each election and change of any leadership, and may block. Not meant for applications. */
+    public void setGate(Runnable action) {
+        gate.set(action);
+    }
+
     private final class Dispatcher implements LeadershipListener {
 
         @Override
         public void elected(Tenure begun) {
+            Objects.requireNonNull(gate.get()).run();
             Object event = name.isEmpty() ? new LeaderElectedEvent(begun) : new NamedLeaderElectedEvent(name, begun);
             scope.begin(begun);
             scope.within(begun, () -> dispatch(CallbackKind.ELECTED, begun, event, () -> tenure = begun));
@@ -178,6 +187,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
         @Override
         public void changed(LeaderChange latest) {
+            Objects.requireNonNull(gate.get()).run();
             Object event = name.isEmpty() ? new LeaderChangedEvent(latest) : new NamedLeaderChangedEvent(name, latest);
             dispatch(CallbackKind.CHANGED, latest, event, () -> change = latest);
         }
