@@ -5,6 +5,7 @@ import static io.omnipaxos.faults.cluster.Target.EXTERNAL;
 import static io.omnipaxos.faults.cluster.Target.MARIADB;
 import static io.omnipaxos.faults.cluster.Target.POSTGRESQL;
 
+import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.cluster.ManagedDatabase;
 import io.omnipaxos.faults.cluster.Node;
@@ -151,6 +152,54 @@ enum Fault {
         @Override
         void inject(Run run) throws IOException {
             FailedUpdate.inject(run);
+        }
+    },
+
+    /** Replaces the leader's process with SIGTERM. Its runs outlast the drain timeout. */
+    DEPLOYMENT(EMBEDDED, POSTGRESQL, MARIADB) {
+        @Override
+        void inject(Run run) throws IOException {
+            List<Node> leader = List.of(run.leader());
+            run.stop(leader);
+            run.start(leader);
+        }
+    },
+
+    KILL_IN_RUN(EMBEDDED, POSTGRESQL, MARIADB) {
+        @Override
+        void inject(Run run) throws IOException {
+            Node leader = run.leader();
+            leader.process().kill();
+            run.start(List.of(leader));
+        }
+    },
+
+    PAUSE_IN_RUN(EMBEDDED, POSTGRESQL, MARIADB) {
+        @Override
+        void inject(Run run) {
+            Node leader = run.leader();
+            leader.process().pause();
+            run.proceed(1.5, 2);
+            leader.process().resume();
+        }
+    },
+
+    /** Crashes the application's database, and starts it after more than a lease. */
+    DATABASE_OUTAGE(EMBEDDED, POSTGRESQL, MARIADB) {
+        @Override
+        void inject(Run run) {
+            DatabaseServer server = run.cluster().database().server();
+            server.stop();
+            run.proceed(1.2, 1.7);
+            server.start();
+        }
+    },
+
+    /** One run in each variant executes a statement that outlasts its timeout. */
+    SLOW_STATEMENT(EMBEDDED, POSTGRESQL, MARIADB) {
+        @Override
+        void inject(Run run) throws IOException {
+            WorkFaults.executeSlowStatements(run);
         }
     },
 
@@ -346,6 +395,21 @@ enum Fault {
 
     boolean isAimed() {
         return this == AIMED_KILL || this == AIMED_PAUSE;
+    }
+
+    /** Returns whether it is meant for runs with the application's work. */
+    boolean strikesWork() {
+        return List.of(DEPLOYMENT, KILL_IN_RUN, PAUSE_IN_RUN, DATABASE_OUTAGE, SLOW_STATEMENT)
+                .contains(this);
+    }
+
+    /** Returns whether a run with this selection of the application's work can have it. */
+    boolean suits(Job.Selection work) {
+        return switch (work) {
+            case NONE -> !strikesWork();
+            case GUIDES -> strikesWork() && this != SLOW_STATEMENT;
+            case ALL -> strikesWork();
+        };
     }
 
     /** Returns whether it uses features that the recorded releases lack. */

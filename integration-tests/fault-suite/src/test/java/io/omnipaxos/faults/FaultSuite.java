@@ -48,7 +48,7 @@ public final class FaultSuite {
         HistoryReader history = new HistoryReader(events);
         Release release = settings.firstRelease();
         log("Running with " + settings + " in " + directory);
-        try (Cluster cluster = new Cluster(settings.target(), settings.url(), release, directory)) {
+        try (Cluster cluster = new Cluster(settings.target(), settings.url(), settings.nodes(), release, directory)) {
             Recorder recorder = new Recorder(events, "suite");
             configure(cluster, recorder);
             cluster.open(events);
@@ -63,8 +63,11 @@ public final class FaultSuite {
     }
 
     private void configure(Cluster cluster, Recorder recorder) {
-        if (settings.release() == null) {
+        if (settings.release() == null && !settings.hasWork()) {
             cluster.addJobs();
+        }
+        if (settings.hasWork()) {
+            cluster.addWork(settings.work(), recorder);
         }
         if (settings.keys()) {
             cluster.addKeys(recorder);
@@ -87,6 +90,9 @@ public final class FaultSuite {
         run.start(run.cluster().nodes());
         run.awaitProgress();
         run.awaitSettledJob();
+        if (settings.hasWork()) {
+            WorkFaults.awaitControl(run);
+        }
         Deck<Fault> deck = new Deck<>(settings.faults(), run.random());
         long end = System.nanoTime() + settings.duration().toNanos();
         int count = Math.max(settings.count(), settings.faults().size());
@@ -94,7 +100,11 @@ public final class FaultSuite {
             Fault fault = deck.draw();
             Event begun = run.recorder().record(Kind.FAULT, fault.name(), number);
             log(run.history().read().describe(begun));
-            fault.inject(run);
+            if (settings.hasWork()) {
+                WorkFaults.inject(run, fault);
+            } else {
+                fault.inject(run);
+            }
             run.awaitProgress();
             run.proceed(0.2, 0.5);
             if (settings.fenced() && isViolated(run.history().read())) {

@@ -54,6 +54,22 @@ class FaultSuiteTests {
     }
 
     @Test
+    void applicationWorkSurvivesInEmbeddedMode() throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+        String kinds = "deployment,pause-in-run,slow-statement";
+
+        run(Map.of("target", "embedded", "seed", "7", "work", "all", "kinds", kinds));
+    }
+
+    @Test
+    void applicationWorkSurvivesOnTwoReplicas() throws IOException {
+        assumeTrue(new MariaDbServer().isInstalled(), "MariaDB is not installed");
+        String kinds = "kill-in-run,database-outage";
+
+        run(Map.of("target", "mariadb", "seed", "8", "work", "all", "nodes", "2", "kinds", kinds));
+    }
+
+    @Test
     void previousReleaseSharesADatabaseDuringAnUpdateAndARollback() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         String release = "../../omnipaxos-autoconfigure/src/released/0.4.0";

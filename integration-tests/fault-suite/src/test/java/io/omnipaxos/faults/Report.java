@@ -3,6 +3,7 @@ package io.omnipaxos.faults;
 import io.omnipaxos.faults.check.Progress;
 import io.omnipaxos.faults.check.Rule;
 import io.omnipaxos.faults.check.Violation;
+import io.omnipaxos.faults.check.WorkTable;
 import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.History;
@@ -47,7 +48,7 @@ record Report(Settings settings, Path directory, History history) {
         if (history.of(Kind.KEYS_ORIGIN).findAny().isPresent()) {
             counts.add(keys());
         }
-        return counts.toString();
+        return counts.toString() + new WorkTable(history);
     }
 
     private String keys() {

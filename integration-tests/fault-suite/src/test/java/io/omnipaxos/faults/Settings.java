@@ -1,5 +1,6 @@
 package io.omnipaxos.faults;
 
+import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.faults.cluster.Target;
 import io.omnipaxos.faults.workload.Aim;
@@ -23,6 +24,8 @@ import org.springframework.boot.convert.DurationStyle;
  * @param aims the points at which aimed faults strike
  * @param fenced false for the control, whose transactional workloads are expected to violate their rules
  * @param keys whether the nodes have keyed jobs and {@code @RunOnce}
+ * @param work the application's work that the nodes have
+ * @param nodes the size of the cluster
  * @param release the directory with the jars that the nodes start with, or null for the current version
  * @param javaHome the JDK of the nodes, or null for that of this process
  * @param directory the parent of the run's own directory
@@ -37,11 +40,14 @@ record Settings(
         List<Aim> aims,
         boolean fenced,
         boolean keys,
+        Job.Selection work,
+        int nodes,
         Path release,
         boolean virtualThreads,
         Path javaHome,
         Path directory) {
 
+    private static final int DEFAULT_NODES = 3;
     private static final String PREFIX = "faults.";
     private static final Set<String> NAMES = Set.of(
             "target",
@@ -53,6 +59,8 @@ record Settings(
             "aims",
             "fenced",
             "keys",
+            "work",
+            "nodes",
             "release",
             "virtual-threads",
             "java-home",
@@ -63,7 +71,16 @@ record Settings(
             throw new IllegalArgumentException(
                     "Set either faults.url or faults.target (embedded, postgresql, mariadb)");
         }
+        if (work != Job.Selection.NONE && (target == Target.EXTERNAL || release != null)) {
+            throw new IllegalArgumentException("faults.work needs a faults.target and the current version");
+        }
+        if (nodes != DEFAULT_NODES && (nodes != 2 || target == Target.EMBEDDED || work == Job.Selection.NONE)) {
+            throw new IllegalArgumentException("faults.nodes must be 3, or 2 in database mode with faults.work");
+        }
         for (Fault fault : faults) {
+            if (!fault.suits(work)) {
+                throw new IllegalArgumentException(fault + " does not apply to faults.work=" + work);
+            }
             if (!fault.appliesTo(target)) {
                 throw new IllegalArgumentException(
                         fault + " does not apply to " + target + ". Choose from " + Fault.of(target));
@@ -91,6 +108,9 @@ record Settings(
             }
         }
         Target target = constant(Target.class, values.getOrDefault("target", "external"));
+        Job.Selection work = constant(Job.Selection.class, values.getOrDefault("work", "none"));
+        boolean keys =
+                !"false".equals(values.get("keys")) && !values.containsKey("release") && work == Job.Selection.NONE;
         return new Settings(
                 target,
                 values.get("url"),
@@ -100,11 +120,13 @@ record Settings(
                 DurationStyle.detectAndParse(values.getOrDefault("duration", "0s")),
                 values.containsKey("kinds")
                         ? constants(Fault.class, values.get("kinds"))
-                        : defaultFaults(target, values.containsKey("release"), hasKeys(values)),
+                        : defaultFaults(target, values.containsKey("release"), keys, work),
                 Integer.parseInt(values.getOrDefault("count", "0")),
                 values.containsKey("aims") ? constants(Aim.class, values.get("aims")) : List.of(Aim.values()),
                 !"false".equals(values.get("fenced")),
-                hasKeys(values),
+                keys,
+                work,
+                values.containsKey("nodes") ? Integer.parseInt(values.get("nodes")) : DEFAULT_NODES,
                 values.containsKey("release")
                         ? Path.of(values.get("release")).toAbsolutePath().normalize()
                         : null,
@@ -115,12 +137,9 @@ record Settings(
                 Path.of(values.getOrDefault("directory", "target/runs")).toAbsolutePath());
     }
 
-    private static boolean hasKeys(Map<String, String> values) {
-        return !"false".equals(values.get("keys")) && !values.containsKey("release");
-    }
-
-    private static List<Fault> defaultFaults(Target target, boolean hasRelease, boolean keys) {
+    private static List<Fault> defaultFaults(Target target, boolean hasRelease, boolean keys, Job.Selection work) {
         return Fault.of(target).stream()
+                .filter(fault -> fault.suits(work))
                 .filter(fault -> !(hasRelease && fault.needsCurrentVersion()))
                 .filter(fault -> keys || fault != Fault.FAILED_UPDATE)
                 .toList();
@@ -132,6 +151,10 @@ record Settings(
 
     private static <E extends Enum<E>> E constant(Class<E> type, String name) {
         return Enum.valueOf(type, name.strip().replace('-', '_').toUpperCase(Locale.ROOT));
+    }
+
+    boolean hasWork() {
+        return work != Job.Selection.NONE;
     }
 
     boolean hasAimedFaults() {
@@ -148,13 +171,15 @@ record Settings(
         return (url == null ? "-Dfaults.target=" + target : "-Dfaults.url=...")
                 + " -Dfaults.seed=" + seed
                 + " -Dfaults.duration=" + duration.toSeconds() + "s"
-                + (faults.equals(defaultFaults(target, release != null, keys))
+                + (faults.equals(defaultFaults(target, release != null, keys, work))
                         ? ""
                         : " -Dfaults.kinds=" + names(faults))
                 + (count == 0 ? "" : " -Dfaults.count=" + count)
                 + (aims.equals(List.of(Aim.values())) ? "" : " -Dfaults.aims=" + names(aims))
                 + (fenced ? "" : " -Dfaults.fenced=false")
-                + (keys || release != null ? "" : " -Dfaults.keys=false")
+                + (keys || release != null || hasWork() ? "" : " -Dfaults.keys=false")
+                + (hasWork() ? " -Dfaults.work=" + work : "")
+                + (nodes == DEFAULT_NODES ? "" : " -Dfaults.nodes=" + nodes)
                 + (release == null ? "" : " -Dfaults.release=" + release)
                 + (virtualThreads ? " -Dfaults.virtual-threads=true" : "")
                 + (javaHome == null ? "" : " -Dfaults.java-home=" + javaHome);

@@ -59,6 +59,23 @@ class SettingsTests {
     }
 
     @Test
+    void workSelectsItsOwnFaults() {
+        Settings guides = Settings.of(Map.of("target", "mariadb", "work", "guides", "nodes", "2"));
+
+        assertThat(guides.faults())
+                .containsExactly(Fault.DEPLOYMENT, Fault.KILL_IN_RUN, Fault.PAUSE_IN_RUN, Fault.DATABASE_OUTAGE);
+        assertThat(guides.toString()).endsWith("0s -Dfaults.work=GUIDES -Dfaults.nodes=2");
+        assertThat(Settings.of(Map.of("target", "mariadb")).faults()).noneMatch(Fault::strikesWork);
+    }
+
+    @Test
+    void rejectsTwoEmbeddedNodes() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Settings.of(Map.of("target", "embedded", "work", "all", "nodes", "2")))
+                .withMessageContaining("faults.nodes");
+    }
+
+    @Test
     void rejectsAMisspelledProperty() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Settings.of(Map.of("target", "embedded", "duraton", "1h")))

@@ -2,7 +2,7 @@
  * Runs workloads on real processes, injects faults, and checks the history. Start with {@link FaultSuite}.
  *
  * <p>Faults occur one at a time, and each kind occurs once before any repeats. The victim is the leader in two thirds
- * of the cases. The servers, the relay and process control are in {@code omnipaxos-autoconfigure/src/fixtures}.
+ * of the cases, and always with {@code faults.work}. The servers, the relay and process control are in {@code omnipaxos-autoconfigure/src/fixtures}.
  *
  * <p>The manual lists the main options. These system properties have the prefix {@code faults.} too:
  *

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * The rules that the history of a run must satisfy.
  *
  * <p>Each event has the times before and after its operation, and a rule fails only if those intervals prove a
- * violation. A new rule needs a history in {@code RuleTests}, {@code JobRuleTests} or {@code KeyRuleTests} that
- * violates it.
+ * violation. A new rule needs a history in {@code RuleTests}, {@code JobRuleTests}, {@code KeyRuleTests} or
+ * {@code WorkRuleTests} that violates it.
  */
 public enum Rule {
     /** A leadership, name, lock or moved job has at most one holder at any instant. */
@@ -101,6 +101,31 @@ public enum Rule {
      * were aimed.
      */
     ONE_ROW_PER_TIME(history -> FinalState.of(history).flatMap(FinalState::jobMismatches)),
+
+    /**
+     * A time that is reported as {@code SUCCEEDED} has all its rows and messages. An item that the job itself has
+     * dropped is excused, unless fencing refused it or a fenced transaction lost its connection.
+     */
+    SUCCESS_HAS_ALL_EFFECTS(WorkRules::emptySuccesses),
+
+    /** Fenced work commits no item twice, and a fenced job's own transaction commits all items or none. */
+    FENCED_WORK_COMMITS_ONCE(WorkRules::repeatedOrPartialCommits),
+
+    /**
+     * Each time with incomplete work is reported. For a fenced job, it must be missed, skipped or interrupted, unless
+     * the database was away or the job has a short timeout.
+     */
+    LOST_WORK_IS_REPORTED(WorkRules::unreportedLosses),
+
+    /** Before the first fault, fenced and unfenced work have the same outcomes and rows. */
+    FENCING_CHANGES_NO_RESULT(WorkRules::differences),
+
+    /** Each transaction that is open on the server after a fault ends within 60 s. */
+    NO_SESSION_LEFT(history -> history.of(Kind.SESSION_LEFT)
+            .map(session -> new Violation("a server session has kept its transaction", session))),
+
+    /** Within 60 s after each fault, the application's work finishes a later time in each variant. */
+    WORK_RESUMES(WorkRules::stalls),
 
     /** Every primary key is back after a restore. */
     KEYS_RESTORED(history -> history.of(Kind.KEY)

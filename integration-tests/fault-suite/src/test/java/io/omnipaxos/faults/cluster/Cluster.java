@@ -1,5 +1,7 @@
 package io.omnipaxos.faults.cluster;
 
+import io.omnipaxos.faults.application.Job;
+import io.omnipaxos.faults.application.Ledger;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.workload.CronJobs;
@@ -22,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three nodes, their database, and a relay on each link that a fault can cut. */
+/** The nodes, their database, and a relay on each link that a fault can cut. */
 public final class Cluster implements AutoCloseable {
 
     /**
@@ -31,17 +33,16 @@ public final class Cluster implements AutoCloseable {
      */
     public static final Duration LEASE = Duration.ofMillis(4_500);
 
-    private static final int SIZE = 3;
-
     private final Target target;
     private final Path directory;
     private final Database database;
     private final List<Node> nodes;
     private final Set<Group> groups = EnumSet.of(Group.BASIC);
+    private Job.Selection work = Job.Selection.NONE;
     private int versions;
 
     /** Starts nothing yet. The URL is that of an {@linkplain Target#EXTERNAL external} database. */
-    public Cluster(Target target, String url, Release release, Path directory) {
+    public Cluster(Target target, String url, int size, Release release, Path directory) {
         this.target = target;
         this.directory = directory;
         this.database = switch (target) {
@@ -49,7 +50,7 @@ public final class Cluster implements AutoCloseable {
             case MARIADB -> new MariaDbDatabase();
             case EXTERNAL -> new ExternalDatabase(url);
         };
-        this.nodes = IntStream.rangeClosed(1, SIZE)
+        this.nodes = IntStream.rangeClosed(1, size)
                 .mapToObj(pid -> new Node("node" + pid, directory.resolve("node" + pid), release))
                 .toList();
     }
@@ -91,6 +92,15 @@ public final class Cluster implements AutoCloseable {
         set("omnipaxos.scheduling.key-removal-delay", KeyCatalog.REMOVAL_DELAY);
     }
 
+    /** Adds the application's work. Its runs outlast the drain timeout, and each has a thread and a connection. */
+    public void addWork(Job.Selection selection, Recorder recorder) {
+        work = selection;
+        recorder.record(Kind.WORK_SELECTED, selection.name(), 0);
+        set(Job.Selection.PROPERTY, selection);
+        set("omnipaxos.handover.drain-timeout", Duration.ofMillis(300));
+        set("spring.task.scheduling.pool.size", selection.jobs().size() + 12);
+    }
+
     /** Returns a version of the application that no node has had. */
     public int newVersion() {
         return ++versions;
@@ -126,6 +136,9 @@ public final class Cluster implements AutoCloseable {
         if (hasTransactions()) {
             Effects.recordState(database.jdbc(), database.tables().prefix(), recorder);
         }
+        if (work != Job.Selection.NONE) {
+            Ledger.recordRows(database.jdbc(), recorder);
+        }
         if (groups.contains(Group.KEYS)) {
             Effects.recordKeyRows(database.jdbc(), database.tables().prefix(), recorder);
         }
@@ -134,6 +147,9 @@ public final class Cluster implements AutoCloseable {
     /** Starts the database and the relays, and configures the nodes. */
     public void open(Path history) {
         database.open(nodes.get(0).release(), nodes.stream().map(Node::name).toList());
+        if (work != Job.Selection.NONE) {
+            Ledger.createTables(database.jdbc());
+        }
         if (target == Target.POSTGRESQL) {
             postgres().createStandby();
         }
@@ -144,7 +160,9 @@ public final class Cluster implements AutoCloseable {
             node.set("node.table-prefix", database.tables().prefix());
             node.set("spring.application.name", "fault-suite");
             node.set("spring.main.banner-mode", "off");
-            node.set("spring.datasource.hikari.maximum-pool-size", 4);
+            node.set(
+                    "spring.datasource.hikari.maximum-pool-size",
+                    4 + work.jobs().size());
             // Often enough that restarted nodes need a snapshot.
             node.set("omnipaxos.storage.snapshot-after-entries", 300);
         }
@@ -160,8 +178,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     private void configureEmbeddedMode() {
-        List<Integer> ports = FreePorts.find(SIZE);
-        for (int i = 0; i < SIZE; i++) {
+        List<Integer> ports = FreePorts.find(nodes.size());
+        for (int i = 0; i < nodes.size(); i++) {
             Node node = nodes.get(i);
             node.set("spring.datasource.url", database.url(database.address().getPort(), node.name()));
             node.set("omnipaxos.pid", i + 1);
@@ -170,7 +188,7 @@ public final class Cluster implements AutoCloseable {
             node.set("omnipaxos.storage.directory", node.storage());
             node.set("omnipaxos.election-tick-timeout", 20);
             node.set("omnipaxos.session.duration", LEASE);
-            for (int peer = 0; peer < SIZE; peer++) {
+            for (int peer = 0; peer < nodes.size(); peer++) {
                 int port = peer == i ? ports.get(i) : link(node, nodes.get(peer), ports.get(peer));
                 node.set("omnipaxos.peers." + (peer + 1), "http://127.0.0.1:" + port);
             }

@@ -24,6 +24,9 @@ public abstract class ManagedDatabase implements Database {
     /** Admits or rejects new connections of a user. Open connections are not affected. */
     public abstract void allowLogin(String user, boolean allowed);
 
+    /** Describes each open transaction of a node, in a text that stays the same until it ends. */
+    public abstract List<String> openTransactions();
+
     /** Leaves out the tables of fencing tokens. The nodes create missing rows there, which would collide with those of a dump. */
     public abstract void dump();
 

@@ -1,11 +1,12 @@
 package io.omnipaxos.faults.cluster;
 
 import io.omnipaxos.fixtures.MariaDbServer;
+import java.util.List;
 
 /** One MariaDB or MySQL server. */
 final class MariaDbDatabase extends ManagedDatabase {
 
-    private final MariaDbServer server = new MariaDbServer("--performance-schema=OFF");
+    private final MariaDbServer server = new MariaDbServer("--performance-schema=OFF", "--max-connections=200");
 
     @Override
     public MariaDbServer server() {
@@ -25,6 +26,12 @@ final class MariaDbDatabase extends ManagedDatabase {
     @Override
     public void allowLogin(String user, boolean allowed) {
         server.execute("ALTER USER " + user + (allowed ? " ACCOUNT UNLOCK" : " ACCOUNT LOCK"));
+    }
+
+    @Override
+    public List<String> openTransactions() {
+        return server.query("SELECT CONCAT_WS(',', user, id, trx_started) FROM information_schema.innodb_trx"
+                + " JOIN information_schema.processlist ON id = trx_mysql_thread_id WHERE user LIKE 'node%'");
     }
 
     @Override

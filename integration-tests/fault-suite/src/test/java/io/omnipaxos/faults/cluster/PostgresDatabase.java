@@ -2,12 +2,13 @@ package io.omnipaxos.faults.cluster;
 
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.fixtures.Relay;
+import java.util.List;
 
 /** A PostgreSQL primary, and optionally a synchronous standby that replicates through a relay. */
 public final class PostgresDatabase extends ManagedDatabase {
 
-    private PostgresServer primary =
-            new PostgresServer("shared_buffers=16MB", "wal_keep_size=256MB", "wal_retrieve_retry_interval=200ms");
+    private PostgresServer primary = new PostgresServer(
+            "shared_buffers=16MB", "max_connections=200", "wal_keep_size=256MB", "wal_retrieve_retry_interval=200ms");
     private PostgresServer standby;
     private PostgresServer formerPrimary;
     private Relay replication;
@@ -59,6 +60,12 @@ public final class PostgresDatabase extends ManagedDatabase {
     @Override
     public void allowLogin(String user, boolean allowed) {
         primary.execute("ALTER USER " + user + (allowed ? " LOGIN" : " NOLOGIN"));
+    }
+
+    @Override
+    public List<String> openTransactions() {
+        return primary.query("SELECT concat_ws(',', usename, pid, xact_start) FROM pg_stat_activity"
+                + " WHERE usename LIKE 'node%' AND xact_start IS NOT NULL");
     }
 
     @Override

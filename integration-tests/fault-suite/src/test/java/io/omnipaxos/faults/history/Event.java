@@ -70,6 +70,34 @@ public record Event(String source, Kind kind, String subject, long value, long s
         ROW,
         /** The counter's total at the same instant as the rows. */
         TOTAL,
+        /** The run has the application's work that the subject selects. */
+        WORK_SELECTED,
+        /** The method of a job began. The value of this and the following kinds is the scheduled time in epoch seconds. */
+        WORK_BEGIN,
+        /** The call that began at the start of this event returned. Its transaction may not have committed yet. */
+        WORK_RETURNED,
+        /** The call that began at the start of this event threw. */
+        WORK_THREW,
+        /** A loop caught the failure of an item. The subject is {@code job@item:cause}. */
+        WORK_DROPPED,
+        /** Another system received a message of the outbox. The subject is {@code job@item}. */
+        WORK_SENT,
+        /** A job is about to execute its slow statement. */
+        WORK_SLOW,
+        /** The run record, or the caller of a locked method, reports {@code job@outcome}. */
+        WORK_OUTCOME,
+        /** At the end of the run, the application's table had the rows {@code job@item,item}. */
+        WORK_ROWS,
+        /** The suite read the application's table. */
+        WORK_ROWS_READ,
+        /** The fault of the subject struck during the runs for this time. */
+        WORK_STRUCK,
+        /** Each job must finish this time or a later one. */
+        WORK_DUE,
+        /** No fault has affected the work that was reported before this event. */
+        WORK_CALM,
+        /** The server session of the subject had the same open transaction throughout this event. */
+        SESSION_LEFT,
         /** A node has reached the state that the subject names. */
         STATE,
         /** The suite began to inject a fault. */

@@ -4,6 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.faults.application.Guides;
+import io.omnipaxos.faults.application.Job;
+import io.omnipaxos.faults.application.Variants;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.workload.JobObserver;
@@ -71,6 +74,14 @@ public class NodeApplication {
                 context.registerBean(OnceWork.class);
                 context.registerBean(OnceWork.Startup.class);
             }
+            Job.Selection work = context.getEnvironment()
+                    .getProperty(Job.Selection.PROPERTY, Job.Selection.class, Job.Selection.NONE);
+            if (work != Job.Selection.NONE) {
+                context.registerBean(Guides.class);
+            }
+            if (work == Job.Selection.ALL) {
+                context.registerBean(Variants.class);
+            }
             for (Workload workload : Workload.values()) {
                 if (groups.contains(workload.group())) {
                     context.registerBean(workload.name(), workload.bean());
@@ -114,8 +125,9 @@ public class NodeApplication {
         return new SimpleAsyncTaskScheduler();
     }
 
-    /** Earlier releases stop the node before the holder leaves. */
+    /** Earlier releases stop the node before the holder leaves. It would delay the deployments of the application's work. */
     @Bean
+    @ConditionalOnProperty(name = Job.Selection.PROPERTY, havingValue = "NONE", matchIfMissing = true)
     @ConditionalOnClass(name = "io.omnipaxos.internal.node.NodeLifespan")
     ShutdownLockHolder shutdownLockHolder(FencedLocks locks, Recorder recorder) {
         return new ShutdownLockHolder(locks, recorder, SHUTDOWN_STAY);

@@ -1,0 +1,97 @@
+package io.omnipaxos.faults;
+
+import io.omnipaxos.faults.application.Job;
+import io.omnipaxos.faults.application.Jobs;
+import io.omnipaxos.faults.application.Variant;
+import io.omnipaxos.faults.application.Work;
+import io.omnipaxos.faults.check.WorkRules;
+import io.omnipaxos.faults.cluster.ManagedDatabase;
+import io.omnipaxos.faults.history.Event;
+import io.omnipaxos.faults.history.Event.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** Times each fault so that it strikes the application's work in mid-run, and waits until that work has recovered. */
+final class WorkFaults {
+
+    private WorkFaults() {}
+
+    /** Lets the work run without a fault until fenced and unfenced results can be compared. */
+    static void awaitControl(Run run) {
+        awaitWork(run, due(run));
+        // Ends at the bound too, because a rule then names the jobs.
+        untilTheBound(() -> run.awaitHistory("fenced and unfenced work have run undisturbed", WorkRules::isComparable));
+        run.recorder().record(Kind.WORK_CALM, "work", 0);
+        // The listeners of the reported work finish.
+        run.proceed(1);
+    }
+
+    static void inject(Run run, Fault fault) throws IOException, SQLException {
+        long next = Work.currentTime() + Work.PERIOD;
+        Event begin = run.awaitEvent(
+                "a run begins",
+                System.nanoTime(),
+                event -> event.kind() == Kind.WORK_BEGIN
+                        && event.subject().equals(Job.SHOP_BILL.name())
+                        && event.value() >= next);
+        // The other jobs begin too, and write their first items.
+        run.proceed(0.07);
+        run.recorder().record(Kind.WORK_STRUCK, fault.name(), begin.value());
+        fault.inject(run);
+        Event due = due(run);
+        if (openTransactionsEnd(run)) {
+            awaitWork(run, due);
+        }
+    }
+
+    static void executeSlowStatements(Run run) throws IOException {
+        long since = System.nanoTime();
+        List<Job> reports = Stream.of(Variant.FENCED, Variant.UNFENCED, Variant.SHEDLOCK)
+                .map(variant -> Job.of(variant, Work.REPORT))
+                .toList();
+        for (Job report : reports) {
+            Files.createFile(Jobs.slowStatementRequest(run.cluster().directory(), report));
+        }
+        for (Job report : reports) {
+            run.awaitEvent(
+                    report.name() + " begins its slow statement",
+                    since,
+                    event -> event.kind() == Kind.WORK_SLOW && event.job().equals(report.name()));
+        }
+    }
+
+    private static Event due(Run run) {
+        return run.recorder().record(Kind.WORK_DUE, "work", Work.currentTime() + Work.PERIOD);
+    }
+
+    private static void awaitWork(Run run, Event due) {
+        run.awaitHistory(
+                "all work resumes", history -> WorkRules.stalled(history, due).isEmpty());
+    }
+
+    /** Records the transactions that are open now, and still at the bound. */
+    private static boolean openTransactionsEnd(Run run) {
+        ManagedDatabase database = run.cluster().database();
+        long start = System.nanoTime();
+        List<String> open = new ArrayList<>(database.openTransactions());
+        untilTheBound(() -> run.awaitHistory("the open transactions end", history -> {
+            open.retainAll(database.openTransactions());
+            return open.isEmpty();
+        }));
+        open.forEach(session -> run.recorder().record(Kind.SESSION_LEFT, session.replaceAll("\\s", "_"), 0, start));
+        return open.isEmpty();
+    }
+
+    private static void untilTheBound(Runnable wait) {
+        try {
+            wait.run();
+        } catch (ConditionTimeoutException reportedByRule) {
+            // The caller records the state that it has reached.
+        }
+    }
+}
