@@ -2,6 +2,7 @@ package io.omnipaxos.internal.overview;
 
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.timers.CronRule;
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.ScheduleRecord;
@@ -41,7 +42,7 @@ final class ScheduleTimes {
         Instant from = first.isAfter(now) ? first : now;
         Stream<Instant> later = job.schedules().stream()
                 .flatMap(schedule -> Stream.concat(
-                                cronTimes(job.name(), schedule, from), periodicTimes(schedule, record, from))
+                                cronTimes(job.name(), record, schedule, from), periodicTimes(schedule, record, from))
                         .limit(limit));
         return Stream.concat(Stream.of(first), later)
                 .distinct()
@@ -51,10 +52,10 @@ final class ScheduleTimes {
     }
 
     /** Returns the first times of a range and its last one, newest first. */
-    static List<Instant> within(String job, PassedTimes range, Predicate<Instant> wanted, int limit) {
+    static List<Instant> within(String job, JobRecord record, PassedTimes range, Predicate<Instant> wanted, int limit) {
         Instant first = Instant.ofEpochMilli(range.first());
         Instant last = Instant.ofEpochMilli(range.last());
-        Stream<Instant> between = cronTimes(job, range.schedule(), first)
+        Stream<Instant> between = cronTimes(job, record, range.schedule(), first)
                 .takeWhile(time -> time.isBefore(last))
                 .limit(MAX_VISITED);
         return Stream.concat(Stream.of(last, first), between)
@@ -65,13 +66,13 @@ final class ScheduleTimes {
                 .toList();
     }
 
-    private static Stream<Instant> cronTimes(String job, String schedule, Instant after) {
+    private static Stream<Instant> cronTimes(String job, JobRecord record, String schedule, Instant after) {
         Matcher parts = CRON.matcher(schedule);
         if (!parts.matches()) {
             return Stream.empty();
         }
         try {
-            CronRule cron = new CronRule(parts.group(1), KeyNames.isKey(job));
+            CronRule cron = new CronRule(parts.group(1), DaylightSaving.of(schedule, record, KeyNames.isKey(job)));
             return Stream.iterate(cron.next(after.atZone(ZoneId.of(parts.group(2)))), Objects::nonNull, cron::next)
                     .map(ZonedDateTime::toInstant);
         } catch (IllegalArgumentException | DateTimeException unknownToThisJvm) {

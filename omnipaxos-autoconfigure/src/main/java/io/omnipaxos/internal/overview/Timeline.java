@@ -131,7 +131,8 @@ final class Timeline {
     }
 
     private List<String> rerunTimes(PassedTimes range) {
-        return ScheduleTimes.within(name, range, time -> canRerun(time.toEpochMilli()), MAX_RERUN_TIMES).stream()
+        return ScheduleTimes.within(name, record, range, time -> canRerun(time.toEpochMilli()), MAX_RERUN_TIMES)
+                .stream()
                 .map(Instant::toString)
                 .toList();
     }

@@ -1,26 +1,45 @@
 package io.omnipaxos.internal.timers;
 
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.support.CronExpression;
 
-/**
- * A cron expression with its rule for daylight saving. A scheduled method has Spring's rule. The time of day of a key is often chosen
- * by a customer, so it is neither left out nor repeated. Immutable.
- */
+/** A cron expression with its rule for daylight saving. Immutable. */
 public final class CronRule {
 
     private final CronExpression expression;
     private final boolean oncePerLocalTime;
 
     /** @throws IllegalArgumentException if the expression is invalid */
-    public CronRule(String expression, boolean keyed) {
+    public CronRule(String expression, DaylightSaving rule) {
         this.expression = CronExpression.parse(expression);
-        this.oncePerLocalTime = keyed && namesTimesOfDay(expression.strip());
+        String text = expression.strip();
+        this.oncePerLocalTime = switch (rule) {
+            case SPRING -> false;
+            case KEY -> namesTimesOfDay(text);
+            case METHOD -> namesTimesOfDay(text) && !namesAllHours(text);
+        };
+    }
+
+    /** Whether its times can differ from Spring's. */
+    public boolean isAdjusted() {
+        return oncePerLocalTime;
+    }
+
+    private static boolean namesAllHours(String expression) {
+        if (expression.startsWith("@")) {
+            return false;
+        }
+        CronExpression hours = CronExpression.parse("0 0 " + expression.split("\\s+", -1)[2] + " * * *");
+        return IntStream.range(0, 24)
+                .mapToObj(hour -> LocalDate.EPOCH.atTime(hour, 0))
+                .allMatch(time -> time.equals(hours.next(time.minusSeconds(1))));
     }
 
     private static boolean namesTimesOfDay(String expression) {

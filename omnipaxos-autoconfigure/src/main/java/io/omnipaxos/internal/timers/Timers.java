@@ -4,10 +4,17 @@ package io.omnipaxos.internal.timers;
 public final class Timers {
 
     private final boolean recorded;
+    private final DaylightSaving daylightSaving;
     private volatile boolean muted;
 
-    public Timers(boolean recorded) {
+    public Timers(boolean recorded, DaylightSaving daylightSaving) {
         this.recorded = recorded;
+        this.daylightSaving = daylightSaving;
+    }
+
+    /** The rule for the cron expressions of annotated jobs. */
+    public DaylightSaving daylightSaving() {
+        return daylightSaving;
     }
 
     /** Whether the run records decide when a job runs. Otherwise Spring's timers call the methods themselves. */

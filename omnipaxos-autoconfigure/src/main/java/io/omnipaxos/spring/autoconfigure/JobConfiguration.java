@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.timers.KeyedJobSettings;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Leadership;
@@ -49,11 +50,14 @@ class JobConfiguration {
     @Bean
     @Lazy
     Timers omniPaxosTimers(DerivedSettings omniPaxosDerivedSettings, Leadership omniPaxosLeadership) {
-        Boolean stated = omniPaxosDerivedSettings.properties().scheduling().recordRuns();
+        OmniPaxosProperties.Scheduling properties =
+                omniPaxosDerivedSettings.properties().scheduling();
+        Boolean stated = properties.recordRuns();
         return new Timers(
                 stated == null
                         ? omniPaxosLeadership instanceof BeanLeadership
-                        : stated && !(omniPaxosLeadership instanceof NeverLeader));
+                        : stated && !(omniPaxosLeadership instanceof NeverLeader),
+                properties.adjustForDaylightSaving() ? DaylightSaving.METHOD : DaylightSaving.SPRING);
     }
 
     /** Needs no other bean until the context starts, so that any bean can declare a job while it is created. */

@@ -340,17 +340,30 @@ public record OmniPaxosProperties(
      *     use.
      * @param keyRemovalDelay How long the record of a key is kept after no node lists it; at least four refresh intervals. A key
      *     supplier must return within half of that time.
+     * @param adjustForDaylightSaving Whether a cron job runs once at a time of day that daylight saving leaves out or repeats. If
+     *     false, it runs never or twice, as in Spring. Keyed jobs are always adjusted.
      */
     public record Scheduling(
             @Nullable Boolean recordRuns,
             @DefaultValue("1m") Duration gracePeriod,
             @Nullable Duration timeout,
             @DefaultValue("20000") int maxKeys,
-            @DefaultValue("1m") Duration keyRemovalDelay) {
+            @DefaultValue("1m") Duration keyRemovalDelay,
+            @DefaultValue("true") boolean adjustForDaylightSaving) {
 
         /** Binds all properties. */
         @ConstructorBinding
         public Scheduling {}
+
+        /** Takes the properties of release 0.4.0. */
+        public Scheduling(
+                @Nullable Boolean recordRuns,
+                Duration gracePeriod,
+                @Nullable Duration timeout,
+                int maxKeys,
+                Duration keyRemovalDelay) {
+            this(recordRuns, gracePeriod, timeout, maxKeys, keyRemovalDelay, true);
+        }
 
         /** Takes the properties of release 0.3.0, without a timeout. */
         public Scheduling(@Nullable Boolean recordRuns, Duration gracePeriod) {

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.guard;
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -140,7 +141,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
     }
 
     private static Timers ordinaryTimers() {
-        return new Timers(false);
+        return new Timers(false, DaylightSaving.METHOD);
     }
 
     private static Leaderships noNames() {

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes.Reason;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * A cron expression. Times that fell into a gap between leaders are each run or missed, in order and one at a time. The times behind
  * them follow while the job catches up. Other times follow Spring's rules: those that pass during a run are skipped, and a busy
  * scheduler runs the job once, late. Not thread-safe.
+ *
+ * <p>Leaders with and without the adjustment for {@link DaylightSaving} share one cursor. Each time that only one of them has is left
+ * out without a report if the other one leads at that time.
  */
 final class CronSchedule implements Schedule {
 
@@ -21,16 +25,20 @@ final class CronSchedule implements Schedule {
     private final PreviousRuns runs;
     private final boolean overlaps;
     private final boolean keyed;
+
+    /** The times of a leader with Spring's rule, or null if all leaders have the same times. */
+    private final @Nullable CronTimes springTimes;
+
     private long returnedAt = LONG_AGO;
 
     /** @param overlaps whether the scheduler starts every time on a new thread, and so skips none */
-    CronSchedule(String expression, ZoneId zone, boolean overlaps) {
-        this(new CronTimes(expression, zone), overlaps, false);
+    CronSchedule(String expression, ZoneId zone, DaylightSaving rule, boolean overlaps) {
+        this(new CronTimes(expression, zone, rule), overlaps, false);
     }
 
     /** Returns the schedule of a key, which begins when it is listed, and whose due time may wait long for a thread. */
     static CronSchedule ofKey(String expression, ZoneId zone) {
-        return new CronSchedule(new CronTimes(expression, zone, true), false, true);
+        return new CronSchedule(new CronTimes(expression, zone, DaylightSaving.KEY), false, true);
     }
 
     private CronSchedule(CronTimes times, boolean overlaps, boolean keyed) {
@@ -38,6 +46,7 @@ final class CronSchedule implements Schedule {
         this.keyed = keyed;
         this.runs = new PreviousRuns(times);
         this.overlaps = overlaps;
+        this.springTimes = !keyed && times.isAdjusted() ? CronTimes.ofKey(times.key(), DaylightSaving.SPRING) : null;
     }
 
     /** States that the key was absent until this time. Its latest time still runs, so that a brief absence loses no rare time. */
@@ -65,6 +74,12 @@ final class CronSchedule implements Schedule {
      */
     @Override
     public Declared declare(JobRecord job, Origin origin, Situation situation) {
+        ScheduleRecord known = job.schedule(key());
+        if (known != null
+                && wasLeftOut(job, nextTime(known))
+                && nextTime(known) < situation.now() - situation.gracePeriod()) {
+            return new Declared(key(), true, nextTime(known), true);
+        }
         long registered = Math.min(origin.registeredAt(), situation.now());
         long cursor = Math.max(registered, situation.now() - situation.gracePeriod());
         if (!keyed && !origin.coldStart() && job.schedules().stream().noneMatch(ScheduleRecord::cron)) {
@@ -76,6 +91,29 @@ final class CronSchedule implements Schedule {
     @Override
     public long nextTime(ScheduleRecord record) {
         return times.firstUnstarted(record, record.cursor());
+    }
+
+    @Override
+    public long expectedTime(JobRecord job, ScheduleRecord record) {
+        long time = nextTime(record);
+        return wasLeftOut(job, time) ? times.firstUnstarted(record, time) : time;
+    }
+
+    /** Whether the job's last leader has Spring's rule, and therefore does not have this time. */
+    private boolean wasLeftOut(JobRecord job, long time) {
+        return springTimes != null
+                && time != NEVER
+                && DaylightSaving.of(key(), job, keyed) == DaylightSaving.SPRING
+                && !springTimes.includes(time);
+    }
+
+    /**
+     * Moves the cursor past a repeated local time, which a node with Spring's rule would run or report as missed. The job takes a step at
+     * least once within the tolerance, so that happens before the time is due.
+     */
+    private @Nullable Adjustment passRepeated(ScheduleRecord record, long next, long now) {
+        long repeated = springTimes == null ? NEVER : springTimes.firstUnstarted(record, record.cursor());
+        return repeated < next && repeated <= now + CLOCK_TOLERANCE ? Adjustment.moveTo(Math.max(repeated, now)) : null;
     }
 
     /** A timer can fire slightly before the wall clock reaches its time. */
@@ -99,7 +137,7 @@ final class CronSchedule implements Schedule {
         }
         long time = nextTime(record);
         if (time > now) {
-            return null;
+            return passRepeated(record, time, now);
         }
         if (context.shared().get().hasStarted(time)) {
             return new Adjustment(time, record.deferredUntil(), null);

@@ -4,6 +4,7 @@ import static io.omnipaxos.spring.scheduling.Schedule.LONG_AGO;
 import static io.omnipaxos.spring.scheduling.Schedule.NEVER;
 
 import io.omnipaxos.internal.timers.CronRule;
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.ScheduleRecord;
@@ -35,22 +36,18 @@ final class CronTimes {
     private long earlierQuery = LONG_AGO;
     private long earlierResult;
 
-    CronTimes(String expression, ZoneId zone) {
-        this(expression, zone, false);
-    }
-
-    CronTimes(String expression, ZoneId zone, boolean keyed) {
-        this.expression = new CronRule(expression, keyed);
+    CronTimes(String expression, ZoneId zone, DaylightSaving rule) {
+        this.expression = new CronRule(expression, rule);
         this.text = expression.strip().replaceAll("\\s+", " ");
         this.zone = zone;
         this.key = "cron " + text + " (" + zoneName() + ")";
     }
 
     /** Returns null if the key is not that of a cron schedule, or if this JVM does not know its syntax or its zone. */
-    static @Nullable CronTimes ofKey(String key, boolean keyed) {
+    static @Nullable CronTimes ofKey(String key, DaylightSaving rule) {
         Matcher parts = KEY.matcher(key);
         try {
-            return parts.matches() ? new CronTimes(parts.group(1), ZoneId.of(parts.group(2)), keyed) : null;
+            return parts.matches() ? new CronTimes(parts.group(1), ZoneId.of(parts.group(2)), rule) : null;
         } catch (IllegalArgumentException | DateTimeException unknown) {
             return null;
         }
@@ -59,6 +56,11 @@ final class CronTimes {
     /** Identifies the schedule in a record, and so is part of the stored format. */
     String key() {
         return key;
+    }
+
+    /** Whether its times can differ from Spring's. */
+    boolean isAdjusted() {
+        return expression.isAdjusted() && !zone.getRules().isFixedOffset();
     }
 
     ZoneId zone() {

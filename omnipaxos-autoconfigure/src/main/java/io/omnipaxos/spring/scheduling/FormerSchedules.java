@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes.Reason;
@@ -29,9 +30,11 @@ final class FormerSchedules {
     private final boolean isNamed;
     private final boolean keyed;
 
-    private final Map<String, Optional<CronTimes>> parsed = new HashMap<>();
+    private final Map<Reading, Optional<CronTimes>> parsed = new HashMap<>();
     private final Set<String> replaced = new HashSet<>();
     private boolean switchedOff;
+
+    private record Reading(String key, DaylightSaving rule) {}
 
     FormerSchedules(List<JobTimer> timers, JobLeadership tenure, long gracePeriod, boolean isNamed, boolean keyed) {
         this.timers = timers;
@@ -58,29 +61,36 @@ final class FormerSchedules {
             if (record.cron()
                     && timers.stream().noneMatch(timer -> timer.schedule().key().equals(key))) {
                 long until = switchedOff && !replaced.contains(key) ? Schedule.NEVER : tenure.gapEnd();
-                parsed.computeIfAbsent(key, unparsed -> Optional.ofNullable(CronTimes.ofKey(unparsed, keyed)))
+                Reading reading = new Reading(key, DaylightSaving.of(key, job, keyed));
+                parsed.computeIfAbsent(reading, unparsed -> Optional.ofNullable(CronTimes.ofKey(key, reading.rule())))
                         .ifPresent(times -> former.add(new Other(times, record, until)));
             }
         }
         return former;
     }
 
-    /** The schedules that an adoption keeps. If it brings a new expression, the missing ones were replaced and not switched off. */
+    /** The schedules that an adoption keeps, and all markers. If it brings a new expression, the missing ones were replaced and not switched off. */
     List<Declared> declare(JobRecord job) {
         List<String> keys =
                 of(job).stream().map(former -> former.record().key()).toList();
         replaced.retainAll(keys);
-        parsed.keySet().retainAll(keys);
+        parsed.keySet().removeIf(reading -> !keys.contains(reading.key()));
         if (timers.stream()
                 .map(JobTimer::schedule)
                 .anyMatch(own -> own instanceof CronSchedule && job.schedule(own.key()) == null)) {
             replaced.addAll(keys);
         }
         List<Declared> kept = new ArrayList<>();
+        for (JobTimer timer : timers) {
+            if (timer.schedule() instanceof CronSchedule own) {
+                kept.addAll(markerOf(own.times()));
+            }
+        }
         for (Other former : of(job)) {
             String key = former.record().key();
             if (!isSettled(former, job)) {
                 kept.add(new Declared(key, true, former.record().cursor(), false));
+                kept.addAll(markerOf(former.times()));
             }
             if (former.until() == Schedule.NEVER) {
                 // After an outage, a name can come to this node only because it has started first.
@@ -89,6 +99,13 @@ final class FormerSchedules {
             }
         }
         return kept;
+    }
+
+    /** Returns the entry that tells later leaders the rule for daylight saving, if the schedule needs one. */
+    private List<Declared> markerOf(CronTimes times) {
+        return keyed || !times.isAdjusted()
+                ? List.of()
+                : List.of(new Declared(DaylightSaving.marker(times.key()), false, 0, false));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
@@ -109,7 +110,7 @@ final class JobInterventions {
     private static boolean isKnown(String job, JobRecord record, Instant time) {
         return record.runs().stream().anyMatch(run -> isAt(run.claim().scheduledAt(), time))
                 || record.requestedReruns().stream().anyMatch(requested -> isAt(requested, time))
-                || record.passedTimes().stream().anyMatch(passed -> includes(job, passed, time));
+                || record.passedTimes().stream().anyMatch(passed -> includes(job, record, passed, time));
     }
 
     private static boolean isAt(long millis, Instant time) {
@@ -117,11 +118,12 @@ final class JobInterventions {
     }
 
     /** Uses the expression that was in force at that time, which this node may no longer have. */
-    private static boolean includes(String job, PassedTimes passed, Instant time) {
+    private static boolean includes(String job, JobRecord record, PassedTimes passed, Instant time) {
         if (isAt(passed.first(), time) || isAt(passed.last(), time)) {
             return true;
         }
-        CronTimes times = CronTimes.ofKey(passed.schedule(), KeyNames.isKey(job));
+        CronTimes times =
+                CronTimes.ofKey(passed.schedule(), DaylightSaving.of(passed.schedule(), record, KeyNames.isKey(job)));
         return times != null
                 && time.isAfter(Instant.ofEpochMilli(passed.first()))
                 && time.isBefore(Instant.ofEpochMilli(passed.last()))

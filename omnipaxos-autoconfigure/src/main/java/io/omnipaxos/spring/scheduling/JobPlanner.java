@@ -178,7 +178,7 @@ final class JobPlanner {
                 adjustment.deferredUntil(),
                 adjustment.passed());
         writer.write(advance, result -> {
-            if (result == Result.ACCEPTED) {
+            if (result == Result.ACCEPTED && (adjustment.passed() != null || adjustment.cursor() < schedule.cursor())) {
                 journal.adjusted(adjustment, schedule.cron(), nextTime, now, environment.gracePeriod());
             }
         });

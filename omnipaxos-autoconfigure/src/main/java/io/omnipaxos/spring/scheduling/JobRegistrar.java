@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.timers.Timers;
 import java.lang.reflect.Method;
 import java.time.Clock;
@@ -87,23 +88,26 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
                 return registration.get();
             }
         }
-        // Outside the lock, because it may create beans.
-        ScheduledJobs jobs = declaration == null
-                ? null
-                : Objects.requireNonNull(beanFactory)
-                        .getBeanProvider(ScheduledJobs.class)
-                        .getIfAvailable();
-        if (declaration == null || jobs == null) {
+        if (declaration == null) {
             return registration.get();
         }
-        JobTimer timer = jobs.add(declaration.options(), describe(task, declaration, declared == null));
-        if (timer == null) {
-            // The bean is a mock.
+        // Outside the lock, because it may create beans.
+        BeanFactory beans = Objects.requireNonNull(beanFactory);
+        ScheduledJobs jobs = beans.getBeanProvider(ScheduledJobs.class).getIfAvailable();
+        Timers timers = beans.getBeanProvider(Timers.class).getIfUnique(() -> new Timers(true, DaylightSaving.METHOD));
+        // Also null if the bean is a mock.
+        JobTimer timer = jobs == null
+                ? null
+                : jobs.add(declaration.options(), describe(task, declaration, timers, declared == null));
+        Trigger adjusted = task instanceof CronTask cron
+                ? AdjustedCronTrigger.of(cron.getExpression(), declaration.zone(), timers.daylightSaving())
+                : null;
+        if (timer == null && adjusted == null) {
             return registration.get();
         }
         synchronized (this) {
             TaskScheduler scheduler = Objects.requireNonNull(getScheduler());
-            setTaskScheduler(new Redirecting(scheduler, timer));
+            setTaskScheduler(new Redirecting(scheduler, task.getRunnable(), timer, adjusted));
             try {
                 return registration.get();
             } finally {
@@ -112,7 +116,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         }
     }
 
-    private JobTask describe(Task task, Declaration declaration, boolean atStartup) {
+    private JobTask describe(Task task, Declaration declaration, Timers timers, boolean atStartup) {
         TaskScheduler scheduler;
         synchronized (this) {
             scheduler = Objects.requireNonNull(getScheduler());
@@ -131,10 +135,8 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
                 : new CronSchedule(
                         ((CronTask) task).getExpression(),
                         Objects.requireNonNullElse(declaration.zone(), clock.getZone()),
+                        timers.daylightSaving(),
                         overlaps);
-        Timers timers = Objects.requireNonNull(beanFactory)
-                .getBeanProvider(Timers.class)
-                .getIfUnique();
         SchedulerThreads threads = new SchedulerThreads(target);
         threads.start();
         if (task instanceof IntervalTask && schedule.isRecorded() && threads.wrapsOnlyPeriodicTasks()) {
@@ -145,7 +147,7 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
                     declaration.options().name());
         }
         return new JobTask(
-                timers == null || timers.areRecorded() ? schedule : new RequestOnlySchedule(schedule.key()),
+                timers.areRecorded() ? schedule : new RequestOnlySchedule(schedule.key()),
                 declaration.method(),
                 task.getRunnable(),
                 declaration.asynchronous(),
@@ -172,12 +174,21 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         }
     }
 
-    /** Stands in for the scheduler while Spring schedules one job. */
-    private record Redirecting(TaskScheduler scheduler, JobTimer timer) implements TaskScheduler {
+    /**
+     * Stands in for the scheduler while Spring schedules one job.
+     *
+     * @param timer null if the job has no run records
+     * @param adjusted replaces Spring's trigger, unless it is null
+     */
+    private record Redirecting(
+            TaskScheduler scheduler,
+            Runnable job,
+            @Nullable JobTimer timer,
+            @Nullable Trigger adjusted) implements TaskScheduler {
 
         private <F extends @Nullable ScheduledFuture<?>> F redirect(
                 Runnable task, BiFunction<TaskScheduler, Runnable, F> scheduling) {
-            if (task != timer.task().runnable()) {
+            if (timer == null || task != job) {
                 return scheduling.apply(scheduler, task);
             }
             F future = timer.schedule() instanceof RequestOnlySchedule
@@ -195,7 +206,8 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         @Override
         @SuppressWarnings("NullAway") // A trigger without any time has no future.
         public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-            return redirect(task, (target, runnable) -> target.schedule(runnable, trigger));
+            Trigger used = adjusted != null && task == job ? adjusted : trigger;
+            return redirect(task, (target, runnable) -> target.schedule(runnable, used));
         }
 
         @Override

@@ -79,7 +79,7 @@ final class JobReport {
         for (JobTimer timer : declared) {
             ScheduleRecord schedule = record.schedule(timer.schedule().key());
             next = Math.min(
-                    next, schedule == null ? Schedule.NEVER : timer.schedule().nextTime(schedule));
+                    next, schedule == null ? Schedule.NEVER : timer.schedule().expectedTime(record, schedule));
         }
         JobProblem confirmed = reported;
         return JobStatus.of(

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
@@ -87,7 +88,7 @@ public record JobStatus(
                 .orElse(null);
         List<String> recordedSchedules = record.schedules().stream()
                 .map(ScheduleRecord::key)
-                .filter(key -> !key.isEmpty())
+                .filter(key -> !key.isEmpty() && !DaylightSaving.isMarker(key))
                 .toList();
         return new JobStatus(
                 name,

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.Schedule.LONG_AGO;
 import static io.omnipaxos.spring.scheduling.Schedule.NEVER;
 
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.JobRecord;
@@ -137,7 +138,7 @@ final class OtherLeaders {
     }
 
     private void compareZone(CronTimes own, ScheduleRecord record) {
-        CronTimes other = CronTimes.ofKey(record.key(), false);
+        CronTimes other = CronTimes.ofKey(record.key(), DaylightSaving.SPRING);
         boolean isOwn = timers.stream().anyMatch(timer -> timer.schedule().key().equals(record.key()));
         if (other != null && !isOwn && own.differsOnlyInZone(other)) {
             warnedOfZone = true;

@@ -189,7 +189,7 @@ final class OverdueRule {
         boolean recorded = schedule.isRecorded() && environment.hasRecords();
         ScheduleRecord known = recorded ? record.schedule(schedule.key()) : null;
         if (known != null) {
-            return Math.min(schedule.nextTime(known), switchedOffSince(schedule, record, lastEnd));
+            return Math.min(schedule.expectedTime(record, known), switchedOffSince(schedule, record, lastEnd));
         }
         if (schedule instanceof InstantSchedule instant) {
             return Math.max(declaredAt, instant.time());

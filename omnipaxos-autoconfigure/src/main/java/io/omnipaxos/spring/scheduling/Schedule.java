@@ -35,6 +35,11 @@ sealed interface Schedule permits CronSchedule, InstantSchedule, PeriodicSchedul
     /** When the next run is due, which may be in the past. */
     long nextTime(ScheduleRecord record);
 
+    /** When the job's last leader is expected to start the next run. */
+    default long expectedTime(JobRecord job, ScheduleRecord record) {
+        return nextTime(record);
+    }
+
     /** The scheduled time of a run that Spring's timer starts now without a record. */
     long firedAt(long now);
 

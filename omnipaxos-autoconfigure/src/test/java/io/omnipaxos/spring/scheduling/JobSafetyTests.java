@@ -3,6 +3,7 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
@@ -249,7 +250,7 @@ class JobSafetyTests {
                     .forEach(run -> started.add(run.claim().scheduledAt()));
             long end = cluster.now.toEpochMilli() - 20_000;
             for (String expression : hasFullHistory && isStable ? expressions : List.<String>of()) {
-                CronTimes times = new CronTimes(expression, ZoneOffset.UTC);
+                CronTimes times = new CronTimes(expression, ZoneOffset.UTC, DaylightSaving.METHOD);
                 for (long next = times.after(begin + 1000); next < end; next = times.after(next)) {
                     long time = next;
                     boolean isKnown = started.contains(time) || passed.stream().anyMatch(range -> range.spans(time));

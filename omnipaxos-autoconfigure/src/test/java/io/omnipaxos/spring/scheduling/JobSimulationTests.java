@@ -3,6 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.timers.CronRule;
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord.Totals;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
@@ -29,7 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.scheduling.support.CronExpression;
 
 @ExtendWith(OutputCaptureExtension.class)
 class JobSimulationTests {
@@ -508,14 +509,14 @@ class JobSimulationTests {
     @ParameterizedTest
     @CsvSource({"0 30 2 * * *, Europe/Berlin", "0 0 * * * *, America/New_York", "0 15 2 * * SUN, Australia/Lord_Howe"})
     @Tag("long")
-    void aYearWithDailyDeploymentsHasExactlySpringsTimes(String expression, ZoneId zone) {
+    void aYearWithDailyDeploymentsHasEachLocalTime(String expression, ZoneId zone) {
         cluster = new SimulatedCluster("2027-01-01T00:00:00Z", Duration.ofMinutes(5));
         cluster.gracePeriod = Duration.ofMinutes(15);
         ZonedDateTime begin = cluster.now.atZone(zone);
 
         deployDaily(node -> node.cron(expression, zone));
 
-        CronExpression cron = CronExpression.parse(expression);
+        CronRule cron = new CronRule(expression, DaylightSaving.KEY);
         assertThat(cluster.started.stream().map(Started::scheduled).toList())
                 .isEqualTo(Stream.iterate(cron.next(begin), cron::next)
                         .map(ZonedDateTime::toInstant)

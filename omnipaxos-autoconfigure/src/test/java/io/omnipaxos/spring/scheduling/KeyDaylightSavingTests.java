@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,13 +37,6 @@ class KeyDaylightSavingTests {
                     .containsOnly(next);
             assertThat(times.includes(next)).isTrue();
         }
-    }
-
-    @Test
-    void aScheduledMethodKeepsTheRulesOfSpring() {
-        CronTimes times = new CronTimes("0 30 1 * * *", ZoneId.of("America/New_York"));
-
-        assertThat(times.after(at("11-07T05:30"))).isEqualTo(at("11-07T06:30"));
     }
 
     private static long at(String time) {

@@ -4,6 +4,7 @@ import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.omnipaxos.internal.timers.DaylightSaving;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -95,7 +96,9 @@ class KeyListTests {
 
             assertThat(list.valid().size() + list.invalid().size()).isOne();
             for (KeyList.Valid key : list.valid().values()) {
-                assertThat(CronTimes.ofKey(key.schedule(), true)).as(expression).isNotNull();
+                assertThat(CronTimes.ofKey(key.schedule(), DaylightSaving.KEY))
+                        .as(expression)
+                        .isNotNull();
                 valid++;
             }
         }

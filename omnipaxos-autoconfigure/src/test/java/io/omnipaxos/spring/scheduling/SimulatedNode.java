@@ -5,6 +5,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -167,9 +168,14 @@ final class SimulatedNode implements Leadership {
     }
 
     SimulatedNode cron(String expression, ZoneId zone) {
-        CronTrigger trigger = new CronTrigger(expression, zone);
+        return cron(expression, zone, DaylightSaving.METHOD);
+    }
+
+    SimulatedNode cron(String expression, ZoneId zone, DaylightSaving rule) {
+        CronTrigger adjusted = AdjustedCronTrigger.of(expression, zone, rule);
+        CronTrigger trigger = adjusted == null ? new CronTrigger(expression, zone) : adjusted;
         UnaryOperator<Instant> next = fired -> trigger.nextExecution(new SimpleTriggerContext(clock));
-        return schedule(new CronSchedule(expression, zone, overlaps), next.apply(null), next);
+        return schedule(new CronSchedule(expression, zone, rule, overlaps), next.apply(null), next);
     }
 
     /** Adds a cron expression that is {@code -}. */
