@@ -26,6 +26,8 @@ public final class Fencing {
     private final @Nullable FencingSettings settings;
     private final @Nullable TransactionManagers managers;
 
+    private volatile Runnable onUse = () -> {};
+
     private Fencing() {
         this.settings = null;
         this.managers = null;
@@ -51,6 +53,11 @@ public final class Fencing {
         if (database != null) {
             database.close();
         }
+    }
+
+    /** Sets what runs whenever a fenced method or job is declared, and before each call of a fenced method. */
+    public void onUse(Runnable action) {
+        onUse = action;
     }
 
     public static Fencing of(BeanFactory beans) {
@@ -122,7 +129,11 @@ public final class Fencing {
         if (explicit && managers == null) {
             throw new IllegalStateException(withoutJdbc(method).description());
         }
-        return explicit || (managers != null && settings != null && settings.allMethods());
+        boolean applies = explicit || (managers != null && settings != null && settings.allMethods());
+        if (applies) {
+            onUse.run();
+        }
+        return applies;
     }
 
     /**
