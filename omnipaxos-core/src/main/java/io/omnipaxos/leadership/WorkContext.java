@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       Pools with a priority queue are excluded. The executor holds such a task in a wrapper, which is a
  *       {@code FutureTask} if the task is a future. A rejection handler gets a task of an application's class
  *       unwrapped, and must {@linkplain #wrap wrap} it before it stores or queues it.
+ *   <li>In an application with fenced work, so do the tasks of {@code execute} and {@code submit} on a scheduler bean,
+ *       and of those executors behind Spring Security's wrappers. A warning names every other executor bean.
  *   <li>A stage that is chained directly to a future of a replicated map inherits it, unless it is an asynchronous
  *       stage or other code is waiting on the same future.
  *   <li>A task that is submitted by a callback after a transaction's commit or rollback inherits only the tokens of

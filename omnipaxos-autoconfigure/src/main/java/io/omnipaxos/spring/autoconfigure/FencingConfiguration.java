@@ -8,6 +8,7 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.database.LogDatabase.SchemaInitialization;
 import io.omnipaxos.spring.node.BeanLeadership;
 import io.omnipaxos.spring.node.NeverLeader;
+import io.omnipaxos.spring.propagation.PropagationPostProcessor;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -22,10 +23,13 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Fenced transactions. Nothing here uses a database unless a method is fenced. */
@@ -53,6 +57,7 @@ class FencingConfiguration {
             ObjectProvider<Leadership> omniPaxosLeadership,
             ObjectProvider<Coordinator> omniPaxosCoordinator,
             ObjectProvider<Migrations> omniPaxosFencingMigrations,
+            PropagationPostProcessor omniPaxosPropagationPostProcessor,
             ConfigurableListableBeanFactory beanFactory) {
         OmniPaxosProperties properties = omniPaxosDerivedSettings.properties();
         SchemaInitialization initialization = Objects.requireNonNullElse(
@@ -69,10 +74,22 @@ class FencingConfiguration {
                         || (initialization == SchemaInitialization.EMBEDDED && url.startsWith("jdbc:h2:mem:")),
                 () -> isInMemory || !(leadership.get() instanceof BeanLeadership),
                 token -> coordinator != null && coordinator.hasEnded(token));
-        return new Fencing(
+        Fencing fencing = new Fencing(
                 settings,
                 beanFactory,
                 () -> !(leadership.get() instanceof NeverLeader) && omniPaxosFencingMigrations.getIfUnique() != null);
+        fencing.onUse(omniPaxosPropagationPostProcessor::fencingIsUsed);
+        return fencing;
+    }
+
+    @Bean
+    static ApplicationListener<ContextRefreshedEvent> omniPaxosExecutorCheck(
+            PropagationPostProcessor omniPaxosPropagationPostProcessor, ConfigurableApplicationContext context) {
+        return event -> {
+            if (event.getApplicationContext() == context) {
+                omniPaxosPropagationPostProcessor.refreshed(context.getBeanFactory());
+            }
+        };
     }
 
     /** Exists once Flyway, Liquibase and SQL scripts have run, even with lazy initialization. */

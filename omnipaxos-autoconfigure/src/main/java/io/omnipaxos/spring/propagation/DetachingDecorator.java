@@ -3,6 +3,7 @@ package io.omnipaxos.spring.propagation;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.util.concurrent.RunnableScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.TaskScheduler;
 
@@ -27,8 +28,9 @@ record DetachingDecorator(TaskDecorator existing) implements TaskDecorator {
     }
 
     /** The task alone does not tell: one of a trigger that is due looks like one of {@code execute}. */
-    private static boolean isScheduled(Runnable task) {
-        return (task instanceof RunnableScheduledFuture<?> future && future.isPeriodic())
+    static boolean isScheduled(Runnable task) {
+        return (task instanceof RunnableScheduledFuture<?> future
+                        && (future.isPeriodic() || future.getDelay(TimeUnit.NANOSECONDS) > 0))
                 || STACK.walk(frames ->
                         frames.anyMatch(frame -> TaskScheduler.class.isAssignableFrom(frame.getDeclaringClass())
                                 && frame.getMethodName().startsWith("schedule")));

@@ -11,14 +11,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.core.task.SyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -28,6 +32,8 @@ import org.springframework.util.ReflectionUtils;
 final class ExecutorPropagation {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ExecutorPropagation.class);
+
+    private static final ClassLoader LOADER = ExecutorPropagation.class.getClassLoader();
 
     private static final List<Decoratable<?>> TYPES = List.of(
             new Decoratable<>(ThreadPoolTaskExecutor.class, ThreadPoolTaskExecutor::setTaskDecorator),
@@ -39,13 +45,68 @@ final class ExecutorPropagation {
     private static final @Nullable Field ADAPTED =
             ReflectionUtils.findField(TaskExecutorAdapter.class, "concurrentExecutor");
 
+    private static final String SECURITY_WRAPPER =
+            "org.springframework.security.concurrent.DelegatingSecurityContextExecutor";
+
+    /** Spring Security's wrappers submit to this executor on the calling thread. */
+    private static final @Nullable Field SECURED = ClassUtils.isPresent(SECURITY_WRAPPER, LOADER)
+            ? ReflectionUtils.findField(ClassUtils.resolveClassName(SECURITY_WRAPPER, LOADER), "delegate")
+            : null;
+
+    /** Whether the tasks of an executor inherit the context. */
+    enum Inheritance {
+        YES,
+        NO,
+        UNKNOWN
+    }
+
     private ExecutorPropagation() {}
 
     static void addTo(Object bean, String beanName) {
         for (Decoratable<?> type : TYPES) {
             if (type.type().isInstance(bean) && !comparesTasks(bean)) {
-                type.decorate(bean, beanName);
+                type.decorate(bean, beanName, false);
             }
+        }
+    }
+
+    /**
+     * As {@link #addTo}, for an application with fenced work. Also covers {@code execute} and {@code submit} of a scheduler, and the
+     * executor behind a proxy or behind Spring Security's wrapper. Restores a decorator that the application has replaced.
+     */
+    static Inheritance fence(Object executor, String beanName) {
+        Object inner = SECURED != null && SECURED.getDeclaringClass().isInstance(executor)
+                ? read(SECURED, executor)
+                : AopProxyUtils.getSingletonTarget(executor);
+        if (inner != null) {
+            return fence(inner, beanName);
+        }
+        for (Decoratable<?> type : TYPES) {
+            if (type.type().isInstance(executor)) {
+                return !comparesTasks(executor) && type.decorate(executor, beanName, true)
+                        ? Inheritance.YES
+                        : Inheritance.NO;
+            }
+        }
+        // The target of a scoped proxy is a bean of its own.
+        if (executor instanceof SyncTaskExecutor || executor instanceof Advised) {
+            return Inheritance.YES;
+        }
+        // The pools of Spring's factory beans are subclasses of the JDK's.
+        String type = executor.getClass().getName();
+        return type.startsWith("java.") || type.startsWith("org.springframework.scheduling.concurrent.")
+                ? Inheritance.NO
+                : Inheritance.UNKNOWN;
+    }
+
+    /** With any decorator, this scheduler no longer finds its cancelled tasks, and would keep them until they are due. */
+    private static boolean removesCancelledTasks(Object executor) {
+        try {
+            return executor instanceof ThreadPoolTaskScheduler scheduler
+                    && scheduler.getScheduledThreadPoolExecutor() != null
+                    && scheduler.getScheduledThreadPoolExecutor().getRemoveOnCancelPolicy();
+        } catch (IllegalStateException notInitialized) {
+            return false;
         }
     }
 
@@ -79,7 +140,7 @@ final class ExecutorPropagation {
     }
 
     static void registerHints(RuntimeHints hints) {
-        Stream.concat(TYPES.stream().map(Decoratable::field), Stream.ofNullable(ADAPTED))
+        Stream.concat(TYPES.stream().map(Decoratable::field), Stream.of(ADAPTED, SECURED))
                 .filter(Objects::nonNull)
                 .forEach(hints.reflection()::registerField);
     }
@@ -92,24 +153,32 @@ final class ExecutorPropagation {
             return ReflectionUtils.findField(type, "taskDecorator");
         }
 
-        void decorate(Object executor, String beanName) {
+        /** Returns whether the tasks of {@code execute} now inherit the context. */
+        boolean decorate(Object executor, String beanName, boolean alsoScheduler) {
             Field field = field();
             if (field == null) {
-                LOGGER.warn(
-                        "Tasks of the executor '{}' do not inherit fencing tokens, because its task decorator cannot be read."
-                                + " Wrap them with WorkContext.current().wrap(task)",
-                        beanName);
-                return;
+                if (!alsoScheduler) {
+                    LOGGER.warn(
+                            "Tasks of the executor '{}' do not inherit fencing tokens, because its task decorator cannot be read."
+                                    + " Wrap them with WorkContext.current().wrap(task)",
+                            beanName);
+                }
+                return false;
             }
             TaskDecorator existing = (TaskDecorator) read(field, executor);
-            if (existing instanceof Propagating || existing instanceof DetachingDecorator) {
-                return;
+            if (existing instanceof Propagating) {
+                return true;
             }
-            if (!(executor instanceof TaskScheduler)) {
-                setter.accept(type.cast(executor), new Propagating(existing, executor, beanName));
-            } else if (existing != null) {
-                setter.accept(type.cast(executor), new DetachingDecorator(existing));
+            boolean isScheduler = executor instanceof TaskScheduler;
+            if (isScheduler && existing != null && !(existing instanceof DetachingDecorator)) {
+                existing = new DetachingDecorator(existing);
+                setter.accept(type.cast(executor), existing);
             }
+            if (isScheduler && (!alsoScheduler || (existing == null && removesCancelledTasks(executor)))) {
+                return false;
+            }
+            setter.accept(type.cast(executor), new Propagating(existing, executor, beanName));
+            return true;
         }
     }
 
@@ -120,7 +189,7 @@ final class ExecutorPropagation {
         public Runnable decorate(Runnable task) {
             Runnable decorated = existing == null ? task : existing.decorate(task);
             WorkContext context = WorkContext.current();
-            if (context.isEmpty()) {
+            if (context.isEmpty() || (executor instanceof TaskScheduler && DetachingDecorator.isScheduled(task))) {
                 return decorated;
             }
             // Checked for each task, because an application can replace the pool or its handler at any time.
