@@ -3,6 +3,7 @@ package io.omnipaxos.admission;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -87,6 +88,13 @@ public final class Admissions {
         return present != null && present.holdsAt(clock.now()) ? present : null;
     }
 
+    /** The calling thread is told that this leadership does not lead. If it works for it, it will usually return early. */
+    public void noteDenial() {
+        if (bound.get() != null) {
+            WorkContext.current().values(StopListener.class).forEach(StopListener::toldToStop);
+        }
+    }
+
     public Admission admit() {
         Running work = new Running();
         running.add(work);
@@ -94,10 +102,12 @@ public final class Admissions {
         Lease present = usable == null ? leaseOfSurroundingWork() : usable;
         if (present == null) {
             work.close();
+            noteDenial();
             throw refusal.get();
         }
         if (isRunningWorkBefore(present)) {
             work.close();
+            noteDenial();
             throw new NotLeaderException("the work belongs to an earlier leadership", null);
         }
         Running surrounding = bound.get();

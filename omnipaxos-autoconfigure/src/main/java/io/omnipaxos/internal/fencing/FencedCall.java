@@ -4,40 +4,20 @@ import io.omnipaxos.internal.concurrent.Confinement;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.lang.reflect.Array;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.core.JdbcOperations;
-import org.springframework.jdbc.core.namedparam.NamedParameterJdbcOperations;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ReflectionUtils;
 
 /** A call that has brought a grant into the {@link WorkContext}, until its work ends. */
 final class FencedCall {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
-
-    private static final List<Class<?>> JDBC_TYPES =
-            List.of(DataSource.class, JdbcOperations.class, NamedParameterJdbcOperations.class, JdbcClient.class);
-
-    /** If only the property for all methods fences a class, such a field is the one sign that it may write in auto-commit mode. */
-    private static final ClassValue<Boolean> USES_JDBC = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            List<Class<?>> fields = new ArrayList<>();
-            ReflectionUtils.doWithFields(type, field -> fields.add(field.getType()));
-            return fields.stream()
-                    .anyMatch(field -> JDBC_TYPES.stream().anyMatch(jdbc -> jdbc.isAssignableFrom(field)));
-        }
-    };
 
     private final FencedMethod method;
     private final Grant grant;
@@ -83,6 +63,9 @@ final class FencedCall {
         try {
             result = invocation.proceed();
         } catch (Throwable failure) {
+            if (grant.run != null && Disruptions.isLockTimeout(failure)) {
+                grant.run.progress().disrupted(failure);
+            }
             end(false);
             throw failure;
         }
@@ -100,6 +83,15 @@ final class FencedCall {
         List<FencedTransaction> current = ManagerListener.open().stream()
                 .filter(FencedTransaction::isCurrent)
                 .toList();
+        FencedTransaction finished = current.isEmpty() ? finishedTransaction(method) : null;
+        if (finished != null && managers.beginsWritingTransaction(method)) {
+            throw new IllegalTransactionStateException("The fenced method " + method
+                    + " was called after the commit or rollback of a transaction, as from a @TransactionalEventListener, and"
+                    + " would write in that finished transaction. Give it @Transactional(propagation = REQUIRES_NEW)");
+        }
+        if (finished != null && method.isExplicit()) {
+            return finished.proceedOutside(() -> proceedToMethod(invocation, method, managers));
+        }
         for (Grant grant : Grant.current()) {
             current.forEach(transaction -> transaction.join(grant, method.toString()));
             if (current.isEmpty() && method.isExplicit()) {
@@ -113,45 +105,60 @@ final class FencedCall {
         }
         for (FencedCall call : WorkContext.current().values(FencedCall.class)) {
             JobRun run = call.grant.run;
-            if (run != null
-                    && run.isRecorded()
-                    && call.method.equals(method)
-                    && call.grant.isInMethod.compareAndSet(false, true)) {
-                boolean succeeded = false;
+            if (run != null && call.method.equals(method) && call.grant.isInMethod.compareAndSet(false, true)) {
                 try {
-                    Object result = call.claimTime(run, current, managers) ? invocation.proceed() : emptyResult(method);
-                    succeeded = !Thread.currentThread().isInterrupted();
-                    return result;
+                    return call.proceedInRun(invocation, run, current, managers);
                 } finally {
                     call.grant.isInMethod.set(false);
-                    if (!succeeded && run.commitsOnlySuccess()) {
-                        current.stream()
-                                .filter(own -> own.canStoreTimeOf(call.grant))
-                                .forEach(FencedTransaction::setRollbackOnly);
-                    }
                 }
             }
         }
         return invocation.proceed();
     }
 
-    /** Returns false if the job's own transaction has already committed for this time. */
+    /** Returns the finished transaction that a fenced method would join, or null. */
+    private static @Nullable FencedTransaction finishedTransaction(FencedMethod method) {
+        return ManagerListener.open().stream()
+                .filter(FencedTransaction::isFinishedButJoinable)
+                .filter(unused ->
+                        method.isExplicit() || Grant.current().stream().anyMatch(grant -> grant.settings.allMethods()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable Object proceedInRun(
+            Continuation invocation, JobRun run, List<FencedTransaction> current, TransactionManagers managers)
+            throws Throwable {
+        if (!claimTime(run, current, managers)) {
+            return run.progress().enter(() -> emptyResult(method));
+        }
+        List<OwnTransaction> own = current.stream()
+                .map(transaction -> transaction.ownOf(grant))
+                .filter(Objects::nonNull)
+                .toList();
+        own.forEach(OwnTransaction::methodEntered);
+        try {
+            return invocation.proceed();
+        } finally {
+            Throwable failure = run.progress().failure();
+            own.forEach(part -> part.methodEnded(failure != null && managers.commitsDespite(method, failure)));
+        }
+    }
+
+    /** Returns false if the job's own transaction has already committed for this time, or may have. */
     private boolean claimTime(JobRun run, List<FencedTransaction> current, TransactionManagers managers) {
         // Of chained transactions, the first commits last.
-        for (FencedTransaction own : current) {
-            if (own.canStoreTimeOf(grant)) {
-                timesDatabase = own.database();
-                boolean isNew = run.entersMethod(!own.claimTime());
-                if (!isNew) {
-                    LOGGER.info(
-                            "The job {} does nothing, because its transaction for {} has already committed",
-                            run.jobName(),
-                            Instant.ofEpochMilli(run.scheduledAt()));
+        for (FencedTransaction transaction : current) {
+            if (transaction.ownOf(grant) != null) {
+                if (run.isRecorded()) {
+                    timesDatabase = transaction.database();
                 }
-                return isNew;
+                return transaction.claimTime();
             }
         }
-        if (managers.beginsWritingTransaction(method) && method.hasWarned().compareAndSet(false, true)) {
+        if (run.isRecorded()
+                && managers.beginsWritingTransaction(method)
+                && method.hasWarned().compareAndSet(false, true)) {
             LOGGER.warn(
                     "The job {} is @Transactional, but has no fenced transaction around its method, so a rerun repeats its writes."
                             + " {}",
@@ -185,11 +192,11 @@ final class FencedCall {
         }
         if (succeeded
                 && !grant.hasTransactions()
-                && (method.isExplicit() || USES_JDBC.get(method.type()))
-                && method.hasWarned().compareAndSet(false, true)) {
+                && method.hasWarned().compareAndSet(false, true)
+                && AutoCommitWrites.occurIn(method)) {
             LOGGER.warn(
-                    "The fenced method {} has run without a transaction. Statements outside a transaction are not fenced:"
-                            + " if it writes to a database, add @Transactional, or use a TransactionTemplate whose manager is a bean",
+                    "The fenced method {} has run without a transaction, and its code writes outside one. Such statements are not"
+                            + " fenced: give each unit of work a transaction, with @Transactional or a TransactionTemplate",
                     method);
         }
     }

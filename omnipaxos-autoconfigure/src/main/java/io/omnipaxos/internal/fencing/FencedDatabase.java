@@ -126,8 +126,8 @@ final class FencedDatabase {
             throw grant.refuse(isForeign ? stale.withAdvice(foreignTokenAdvice(settings)) : stale);
         } catch (SQLException failure) {
             // A former holder that is paused in its commit blocks the row. That is no failure of the job.
-            if (grant.run != null && SqlDialect.isConflict(failure)) {
-                grant.run.cutShort();
+            if (grant.run != null && (SqlDialect.isConflict(failure) || Disruptions.isConnectionFailure(failure))) {
+                grant.run.progress().disrupted(failure);
             }
             throw failure;
         }
@@ -154,21 +154,14 @@ final class FencedDatabase {
         });
     }
 
-    boolean hasTime(Grant grant, JobRun run) throws SQLException {
-        return execute(grant.settings, null, rows -> rows.hasTime(grant.job(run), run.scheduledAt()));
+    StoredTimes.Lookup lookUpTime(Grant grant, JobRun run) throws SQLException {
+        return execute(grant.settings, null, rows -> StoredTimes.lookUp(rows, grant, run));
     }
 
     /** Deletes the times of a job that can no longer be repeated. A failure leaves them to the next run. */
     void deleteOldTimes(Grant grant, JobRun run) {
-        Resource job = grant.job(run);
         cleanUp(grant, rows -> {
-            for (TimeRow stored : rows.times(job)) {
-                // The record is consulted after the row was read, so it has seen the claim of every row up to this
-                // token.
-                if (stored.token() <= grant.token && !run.isOnRecord(stored.time())) {
-                    rows.deleteTime(job, stored.time());
-                }
-            }
+            StoredTimes.deleteOld(rows, grant, run);
             return true;
         });
     }

@@ -94,6 +94,7 @@ final class FencedHandler implements HandlerFencing {
             }
             throw failure;
         }
+        ManagerListener.open().forEach(FencedTransaction::rollBackIfIncomplete);
         transactions.commit(status);
         return result;
     }

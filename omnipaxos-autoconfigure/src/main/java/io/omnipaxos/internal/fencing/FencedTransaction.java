@@ -5,7 +5,6 @@ import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,19 +25,14 @@ final class FencedTransaction {
     private final List<Fence> fences = new ArrayList<>();
 
     private @Nullable ConnectionHolder holder;
-    private @Nullable Time time;
+    private @Nullable OwnTransaction own;
     private OpenTransactions.@Nullable Entry abortable;
-    private boolean isOfMethod;
-    private boolean storesTime;
     private boolean isCommitting;
 
     /** Callbacks after the commit or rollback still see the transaction's resources. */
     private volatile boolean isEnding;
 
     private record Fence(Grant grant, Mark mark) {}
-
-    /** The scheduled time that this transaction may store. */
-    private record Time(Grant grant, JobRun run, boolean wasStored) {}
 
     FencedTransaction(ManagerListener manager, TransactionExecution execution) {
         this.manager = manager;
@@ -60,9 +54,23 @@ final class FencedTransaction {
 
     /** Whether statements on the manager's data source would run in this transaction, which is not so while it is suspended. */
     boolean isCurrent() {
+        return !isEnding && isBound();
+    }
+
+    /** Whether the thread is in a callback after the commit or rollback, where other transactions would join this finished one. */
+    boolean isFinishedButJoinable() {
+        return isEnding && manager.database() != null && isBound();
+    }
+
+    private boolean isBound() {
         FencedDatabase database = manager.database();
-        return !isEnding
-                && (database == null || holder == TransactionSynchronizationManager.getResource(database.dataSource()));
+        return database == null || holder == TransactionSynchronizationManager.getResource(database.dataSource());
+    }
+
+    /** Continues outside this transaction, which stays suspended meanwhile. */
+    @Nullable
+    Object proceedOutside(Continuation work) throws Throwable {
+        return manager.proceedWithoutTransaction(work);
     }
 
     boolean willVerify(Grant grant, FencedDatabase database) {
@@ -174,29 +182,35 @@ final class FencedTransaction {
         JobRun run = grant.run;
         if (run == null
                 || grant.resource.kind() == Resource.Kind.JOB
-                || !run.isRecorded()
                 || grant.isInMethod.get()
                 || execution.isReadOnly()
                 || !verifies(grant)) {
             return;
         }
         try {
-            time = new Time(grant, run, database().hasTime(grant, run));
+            own = new OwnTransaction(
+                    grant, run, run.isRecorded() ? database().lookUpTime(grant, run) : StoredTimes.Lookup.NEW);
         } catch (SQLException failure) {
             throw FencedDatabase.translate(failure);
         }
     }
 
-    /** Whether this is a writing transaction that began around the method of the grant's job. */
-    boolean canStoreTimeOf(Grant grant) {
-        return time != null && time.grant() == grant;
+    /** Returns its part in a run, if this is a writing transaction that began around the method of the grant's run. */
+    @Nullable
+    OwnTransaction ownOf(Grant grant) {
+        return own != null && own.grant == grant ? own : null;
     }
 
-    /** Makes this the transaction that stores the run's time, or returns false if that is already stored. */
+    /** Makes this the transaction that stores the run's time, and returns whether the method is called. */
     boolean claimTime() {
-        storesTime = !Objects.requireNonNull(time).wasStored();
-        isOfMethod = storesTime || time.run().sharesTime();
-        return storesTime;
+        OwnTransaction part = Objects.requireNonNull(own);
+        boolean enters = part.claimTime();
+        try {
+            part.insertMarker(rows(part.grant));
+        } catch (SQLException failure) {
+            throw FencedDatabase.translate(failure);
+        }
+        return enters;
     }
 
     /** Returns the database, which exists if this transaction verifies a grant. */
@@ -204,8 +218,11 @@ final class FencedTransaction {
         return Objects.requireNonNull(manager.database());
     }
 
-    void setRollbackOnly() {
-        execution.setRollbackOnly();
+    /** Lets the method's own exception or result reach its caller, which a failure of the commit would replace. */
+    void rollBackIfIncomplete() {
+        if (own != null && own.isIncomplete()) {
+            execution.setRollbackOnly();
+        }
     }
 
     void beforeRollback() {
@@ -274,10 +291,9 @@ final class FencedTransaction {
         }
     }
 
-    /** The time is inserted last, because an earlier insert of a paused leader would block the rerun. */
     private void write() throws SQLException {
-        if (storesTime && time != null) {
-            insertTime(time);
+        if (own != null) {
+            own.beforeCommit(rows(own.grant));
         }
         for (Fence fence : fences) {
             Grant grant = fence.grant();
@@ -287,23 +303,17 @@ final class FencedTransaction {
         }
     }
 
-    private void insertTime(Time stored) throws SQLException {
-        Savepoint before = stored.run().sharesTime() ? connection().setSavepoint() : null;
-        try {
-            rows(stored.grant())
-                    .insertTime(stored.grant().job(stored.run()), stored.run().scheduledAt(), stored.grant().token);
-        } catch (SQLException failure) {
-            if (before == null || !SqlDialect.isDuplicateKey(failure)) {
-                throw failure;
-            }
-            connection().rollback(before);
+    /** Tells the run what became of this transaction, because the application may catch the exception. */
+    void ended(boolean committed, @Nullable Throwable failure, boolean isOfRollback) {
+        if (own != null) {
+            own.ended(committed, isCommitting);
         }
-    }
-
-    /** If the commit was sent, its outcome is unknown. A rollback proves nothing then, because JPA skips it after a failed commit. */
-    void notConfirmed() {
-        if (isCommitting && isOfMethod && time != null) {
-            time.run().cutShort();
+        // A rollback fails only if the connection is lost.
+        if (failure != null && (isOfRollback || Disruptions.isConnectionFailure(failure))) {
+            fences.stream()
+                    .map(fence -> fence.grant().run)
+                    .filter(Objects::nonNull)
+                    .forEach(run -> run.progress().disrupted(failure));
         }
     }
 

@@ -102,11 +102,22 @@ public final class Fencing {
                 invocation::proceed, method, new Grant(settings, resource, lock.fencingToken(), lock::isHeld, run));
     }
 
+    /** Continues a guarded call directly within its transaction. Other advice may still retry the method, or catch its exception. */
+    public @Nullable Object proceedInTransaction(MethodInvocation invocation) throws Throwable {
+        try {
+            return invocation.proceed();
+        } finally {
+            if (managers != null) {
+                ManagerListener.open().forEach(FencedTransaction::rollBackIfIncomplete);
+            }
+        }
+    }
+
     /** Continues a guarded call directly before its method, and so within its transaction. */
-    public @Nullable Object proceedToMethod(MethodInvocation invocation) throws Throwable {
+    public @Nullable Object proceedToMethod(MethodInvocation invocation, Continuation method) throws Throwable {
         return managers == null || Grant.current().isEmpty()
-                ? invocation.proceed()
-                : FencedCall.proceedToMethod(invocation::proceed, FencedMethod.of(invocation), managers);
+                ? method.proceed()
+                : FencedCall.proceedToMethod(method, FencedMethod.of(invocation), managers);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.util.Comparator;
@@ -109,9 +110,6 @@ final class Grant {
 
     /** Tells the job's run that a transaction was refused, and returns the exception to throw. */
     StaleGrantException refuse(StaleGrantException stale) {
-        if (run != null) {
-            run.cutShort();
-        }
-        return stale;
+        return RunProgress.refuse(stale);
     }
 }

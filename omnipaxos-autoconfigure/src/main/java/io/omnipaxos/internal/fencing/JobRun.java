@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.outcome.RunProgress;
 import org.jspecify.annotations.Nullable;
 
 /** A run of a scheduled job, whose own transaction commits once for its time. */
@@ -29,12 +30,9 @@ public interface JobRun {
         return !timeIsStored;
     }
 
-    /**
-     * Whether every exception, and a return with the interrupt flag set, rolls the method's own transaction back. A stored time would
-     * count as a success.
-     */
-    default boolean commitsOnlySuccess() {
-        return false;
+    /** Decides whether the method is called for a time that may have committed before a restore. */
+    default boolean entersForgottenTime() {
+        return true;
     }
 
     /** Whether another call of the same run may store the time at the same moment. */
@@ -47,6 +45,5 @@ public interface JobRun {
         return null;
     }
 
-    /** Fencing has refused a transaction of the run, or the outcome of its commit is unknown. A failure is then an interruption. */
-    void cutShort();
+    RunProgress progress();
 }

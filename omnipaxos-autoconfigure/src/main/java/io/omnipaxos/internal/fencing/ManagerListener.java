@@ -11,8 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -27,13 +30,13 @@ final class ManagerListener implements TransactionExecutionListener {
     private static final ThreadLocal<@Nullable List<FencedTransaction>> OPEN = new ThreadLocal<>();
 
     private final String name;
-    private final boolean defersWrites;
+    private final PlatformTransactionManager manager;
     private final SingletonSupplier<@Nullable FencedDatabase> database;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    private ManagerListener(String name, Object manager) {
+    private ManagerListener(String name, PlatformTransactionManager manager) {
         this.name = name;
-        this.defersWrites = !(manager instanceof DataSourceTransactionManager);
+        this.manager = manager;
         this.database = SingletonSupplier.of(() -> databaseOf(manager));
     }
 
@@ -42,7 +45,9 @@ final class ManagerListener implements TransactionExecutionListener {
         return Listeners.ensure(
                 bean,
                 ManagerListener.class,
-                manager -> manager instanceof PlatformTransactionManager ? new ManagerListener(name, manager) : null);
+                manager -> manager instanceof PlatformTransactionManager platform
+                        ? new ManagerListener(name, platform)
+                        : null);
     }
 
     /** The managers for JPA and Hibernate have the same getter, but no common type. */
@@ -81,12 +86,23 @@ final class ManagerListener implements TransactionExecutionListener {
 
     /** Whether the manager may hold writes back until the commit, as JPA does. */
     boolean defersWrites() {
-        return defersWrites;
+        return !(manager instanceof DataSourceTransactionManager);
     }
 
     @Nullable
     FencedDatabase database() {
         return database.get();
+    }
+
+    @Nullable
+    Object proceedWithoutTransaction(Continuation work) throws Throwable {
+        TransactionStatus none = manager.getTransaction(
+                new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_NOT_SUPPORTED));
+        try {
+            return work.proceed();
+        } finally {
+            manager.commit(none);
+        }
     }
 
     void warnUnfenced(String reason) {
@@ -116,7 +132,7 @@ final class ManagerListener implements TransactionExecutionListener {
         if (transaction != null && failure == null) {
             transaction.afterBegin();
         } else {
-            end(execution, false);
+            end(execution, failure, false);
         }
     }
 
@@ -138,15 +154,15 @@ final class ManagerListener implements TransactionExecutionListener {
 
     @Override
     public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
-        end(execution, failure == null);
+        end(execution, failure, false);
     }
 
     @Override
     public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
-        end(execution, false);
+        end(execution, failure, true);
     }
 
-    private static void end(TransactionExecution execution, boolean committed) {
+    private static void end(TransactionExecution execution, @Nullable Throwable failure, boolean isRollback) {
         FencedTransaction transaction = find(execution);
         if (transaction == null) {
             return;
@@ -158,9 +174,7 @@ final class ManagerListener implements TransactionExecutionListener {
         } else {
             OPEN.set(rest);
         }
-        if (!committed) {
-            transaction.notConfirmed();
-        }
+        transaction.ended(!isRollback && failure == null, failure, isRollback);
     }
 
     private static @Nullable FencedTransaction find(TransactionExecution execution) {

@@ -25,6 +25,8 @@ import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.annotation.TransactionManagementConfigurer;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
+import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.util.StringUtils;
@@ -69,6 +71,14 @@ final class TransactionManagers {
     boolean beginsWritingTransaction(FencedMethod method) {
         TransactionAttribute attribute = transaction(method);
         return attribute != null && !attribute.isReadOnly();
+    }
+
+    /** Whether an explicit rule, such as {@code noRollbackFor}, commits the method's transaction after this exception. */
+    boolean commitsDespite(FencedMethod method, Throwable failure) {
+        return transaction(method) instanceof RuleBasedTransactionAttribute attribute
+                && !attribute.rollbackOn(failure)
+                && attribute.getRollbackRules().stream()
+                        .anyMatch(rule -> rule instanceof NoRollbackRuleAttribute && rule.getDepth(failure) >= 0);
     }
 
     /** Returns null unless the method always runs in a transaction. */

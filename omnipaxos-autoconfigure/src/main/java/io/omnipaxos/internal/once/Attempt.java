@@ -1,11 +1,15 @@
 package io.omnipaxos.internal.once;
 
 import io.omnipaxos.internal.fencing.JobRun;
+import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.LockLostException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 
 /** One attempt of an id, which holds its lock. To fencing it is the run of a job whose time is the generation of the id. */
 public final class Attempt implements JobRun {
@@ -15,7 +19,7 @@ public final class Attempt implements JobRun {
     private final Thread thread = Thread.currentThread();
     private final long startNanos = System.nanoTime();
 
-    private volatile boolean rolledBack;
+    private final RunProgress progress = new RunProgress(WorkContext.current());
 
     Attempt(RunOnceRecord started, FencedLock lock) {
         this.started = started;
@@ -28,10 +32,13 @@ public final class Attempt implements JobRun {
 
     /** Call this directly before the work. Its transaction then commits only under the lock, and a silent rollback is a failure. */
     public void joinTransaction() {
-        rolledBack = false;
         CurrentTransaction.beforeCommit(this::verifyHeld);
         failSilentRollback();
-        CurrentTransaction.afterCompletion(committed -> rolledBack = !committed);
+        CurrentTransaction.afterCompletion(committed -> {
+            if (!committed) {
+                progress.rolledBack();
+            }
+        });
     }
 
     void failSilentRollback() {
@@ -49,8 +56,31 @@ public final class Attempt implements JobRun {
         return thread.equals(Thread.currentThread());
     }
 
-    boolean isRolledBack() {
-        return rolledBack;
+    /** Returns why the id is not completed after its work has returned, or null if it is. */
+    @Nullable
+    String failure() {
+        RunFacts facts = progress.facts();
+        Throwable caught = progress.failure();
+        return switch (facts.outcome()) {
+            case SUCCEEDED -> null;
+            case SKIPPED -> "Other advice did not call its method";
+            default -> {
+                if (caught != null) {
+                    yield describe(caught);
+                }
+                yield facts.stop() == RunFacts.Stop.INTERRUPTED
+                        ? "Its thread was interrupted, or its leadership has ended"
+                        : RunProgress.ROLLED_BACK;
+            }
+        };
+    }
+
+    static String describe(Throwable failure) {
+        try {
+            return NestedExceptionUtils.getMostSpecificCause(failure).toString();
+        } catch (RuntimeException broken) {
+            return failure.getClass().getName();
+        }
     }
 
     String id() {
@@ -82,12 +112,7 @@ public final class Attempt implements JobRun {
     }
 
     @Override
-    public boolean commitsOnlySuccess() {
-        return true;
-    }
-
-    @Override
-    public void cutShort() {
-        // Every failure leaves the id open.
+    public RunProgress progress() {
+        return progress;
     }
 }

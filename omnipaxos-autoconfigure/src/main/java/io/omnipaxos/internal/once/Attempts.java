@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.once;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
@@ -18,7 +19,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * The steps of an attempt: take the lock, record the start, run the work, record the outcome, and release the lock. Records are written
@@ -30,8 +30,6 @@ final class Attempts implements AutoCloseable {
     static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(RunOnceRunner.class);
-
-    private static final String ROLLED_BACK = "Its transaction did not commit";
 
     /** An application may have an id for each tenant. */
     private static final int MAX_REPORTED_SKIPS = 100;
@@ -119,32 +117,27 @@ final class Attempts implements AutoCloseable {
     <E extends Throwable> void run(Attempt attempt, RunOnceRunner.Work<E> work) throws E {
         LOGGER.info("Starting run-once work '{}'", attempt.id());
         running.put(attempt.id(), attempt);
-        try (Admission.Scope token = attempt.lock().bind()) {
+        try (Admission.Scope token = attempt.lock().bind();
+                Admission.Scope ofRun = RunProgress.CURRENT.bind(attempt.progress())) {
             work.run(attempt);
         } catch (Throwable failure) {
-            end(attempt, describe(failure));
+            end(attempt, Attempt.describe(failure));
             throw failure;
         }
-        // A loop that ends on an interrupt, as at the shutdown of its executor, has not done all of its work.
-        String failure = Thread.currentThread().isInterrupted() ? "Its thread was interrupted" : null;
         attempt.failSilentRollback();
-        boolean deferred = CurrentTransaction.afterCompletion(
-                committed -> end(attempt, committed && !attempt.isRolledBack() ? failure : ROLLED_BACK));
+        boolean deferred = CurrentTransaction.afterCompletion(committed -> {
+            if (!committed) {
+                attempt.progress().rolledBack();
+            }
+            end(attempt, attempt.failure());
+        });
         if (!deferred) {
-            end(attempt, attempt.isRolledBack() ? ROLLED_BACK : failure);
+            end(attempt, attempt.failure());
         }
     }
 
     void abandon(Attempt attempt) {
         end(attempt, "Its node began to shut down");
-    }
-
-    private static String describe(Throwable failure) {
-        try {
-            return NestedExceptionUtils.getMostSpecificCause(failure).toString();
-        } catch (RuntimeException broken) {
-            return failure.getClass().getName();
-        }
     }
 
     private void end(Attempt attempt, @Nullable String failure) {

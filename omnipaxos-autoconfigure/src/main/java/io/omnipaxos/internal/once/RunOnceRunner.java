@@ -129,7 +129,13 @@ public final class RunOnceRunner implements RunOnceTasks, Lifecycle, Phased, Aut
     public <E extends Throwable> boolean run(String id, Duration waitFor, Task<E> task) throws E {
         checkId(id);
         Assert.isTrue(!waitFor.isNegative(), "waitFor must not be negative");
-        return runOrWait(id, waitFor, attempt -> task.run());
+        return runOrWait(
+                id,
+                waitFor,
+                attempt -> attempt.progress().<E>enter(() -> {
+                    task.run();
+                    return null;
+                }));
     }
 
     /**

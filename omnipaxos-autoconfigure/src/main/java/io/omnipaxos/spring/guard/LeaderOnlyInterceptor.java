@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.fencing.Fencing;
+import io.omnipaxos.internal.fencing.JobRun;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
@@ -90,6 +91,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                 ofProxy.setUserAttribute(CALLED, new AtomicBoolean());
             }
             CallObserver observer = CallObserver.of(invocation.getMethod(), retry);
+            if (observer instanceof JobRun run) {
+                MethodEntry.reportTo(run.progress(), Guard.LEADER_ONLY, invocation);
+            }
             return AdmittedCall.of(observer, () -> admitOrRefuse(invocation, observer));
         };
         Execution execution = rules.of(invocation).execution(invocation.getMethod());

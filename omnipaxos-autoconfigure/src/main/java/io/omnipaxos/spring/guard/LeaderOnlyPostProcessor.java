@@ -61,6 +61,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
     private final transient Advisor runOnce;
     private final transient Advisor runOnceCheck;
     private final transient Advisor nextToMethod;
+    private final transient Advisor inTransaction;
     private transient volatile Supplier<Fencing> fencing = () -> Fencing.UNAVAILABLE;
     private transient volatile Supplier<Timers> timers = LeaderOnlyPostProcessor::ordinaryTimers;
     private final transient Advisor lockCheck;
@@ -104,8 +105,10 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
                 once,
                 Pointcuts.union(
                         new GuardPointcut(rules, Guard.LEADER_ONLY), new GuardPointcut(rules, Guard.EXCLUSIVE)));
-        this.nextToMethod = new DefaultPointcutAdvisor(
-                guarded, (MethodInterceptor) call -> fencing.get().proceedToMethod(call));
+        this.nextToMethod = new DefaultPointcutAdvisor(guarded, (MethodInterceptor)
+                call -> fencing.get().proceedToMethod(call, () -> MethodEntry.proceed(call)));
+        this.inTransaction = new DefaultPointcutAdvisor(
+                guarded, (MethodInterceptor) call -> fencing.get().proceedInTransaction(call));
         this.lockCheck = new DefaultPointcutAdvisor(new GuardPointcut(rules, Guard.EXCLUSIVE), lock.nextToMethod());
         setProxyTargetClass(true);
         setOrder(Ordered.LOWEST_PRECEDENCE - 2);
@@ -221,6 +224,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
             // Other advice may lie between the guard and the method now, and call that more than once.
             advised.addAdvisor(ofFurtherCalls);
             addLock(advised, place + 1);
+            addInTransaction(advised);
             advised.addAdvisor(nextToMethod);
             return bean;
         }
@@ -255,6 +259,16 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
         if (!guarded.runOnce().isEmpty()) {
             proxy.addAdvisor(place, runOnce);
             proxy.addAdvisor(runOnceCheck);
+        }
+    }
+
+    private void addInTransaction(Advised proxy) {
+        Advisor[] advisors = proxy.getAdvisors();
+        for (int place = advisors.length; place > 0; place--) {
+            if (isOf("transaction", advisors[place - 1])) {
+                proxy.addAdvisor(place, inTransaction);
+                return;
+            }
         }
     }
 

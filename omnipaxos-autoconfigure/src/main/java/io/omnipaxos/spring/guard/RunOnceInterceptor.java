@@ -118,6 +118,7 @@ final class RunOnceInterceptor implements MethodInterceptor {
         arguments.check(method, invocation.getArguments());
         RunOnceRunner.Work<Throwable> work = attempt -> {
             ((ProxyMethodInvocation) invocation).setUserAttribute(ATTEMPT, attempt);
+            MethodEntry.reportTo(attempt.progress(), Guard.RUN_ONCE, invocation);
             fencing.proceedWithLock(invocation, attempt.lock(), attempt);
         };
         Duration waitFor = method.waitFor();

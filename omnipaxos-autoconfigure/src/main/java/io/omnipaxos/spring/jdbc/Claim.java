@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.jdbc;
 
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.spring.StaleTokenException;
 import java.util.HashSet;
 import java.util.List;
@@ -82,7 +83,7 @@ final class Claim implements TransactionSynchronization {
             return false;
         }
         if (stored > token) {
-            throw new StaleTokenException(resource, token, stored);
+            throw RunProgress.refuse(new StaleTokenException(resource, token, stored));
         }
         if (mayRepeat && (stored < token || count < 0 || dialect == Dialect.SQL_SERVER)) {
             // The row may have been created since the update.

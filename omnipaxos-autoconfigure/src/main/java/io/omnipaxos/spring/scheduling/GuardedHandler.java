@@ -2,6 +2,7 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.fencing.HandlerFencing;
 import io.omnipaxos.internal.fencing.JobRun;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -44,10 +45,17 @@ final class GuardedHandler {
         long token = admission.fencingToken();
         Throwable failure = null;
         try (Admission.Scope scope = admission.bind()) {
-            fencing.proceed(key, leadership, token, observer instanceof JobRun run ? run : null, () -> {
+            JobRun run = observer instanceof JobRun ofJob ? ofJob : null;
+            RunProgress.Body<Throwable> handler = () -> {
                 work.run(token);
                 return null;
-            });
+            };
+            fencing.proceed(
+                    key,
+                    leadership,
+                    token,
+                    run,
+                    run == null ? handler::call : () -> run.progress().enter(handler));
         } catch (Throwable thrown) {
             failure = thrown;
             throw thrown;

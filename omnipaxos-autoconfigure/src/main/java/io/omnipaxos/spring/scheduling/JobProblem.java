@@ -49,8 +49,8 @@ public record JobProblem(Reason reason, Instant since, Duration duration, String
         INTERRUPTED("its last run was interrupted. Check whether its work was done, or set"
                 + " @LeaderOnly(rerunInterrupted = true)"),
         /** Other advice or the scheduler did not call the method in the latest run. */
-        SKIPPED("other advice or its scheduler skipped its last run. If the method is @Exclusive, check who holds the"
-                + " lock. Otherwise check the scheduler's task decorator and concurrency limit"),
+        SKIPPED("other advice or its scheduler skipped its last run. If the method has @Exclusive or @SchedulerLock,"
+                + " check who holds the lock. Otherwise check the scheduler's task decorator and concurrency limit"),
         /** A key of a keyed job has an invalid text or schedule. */
         INVALID_KEY("the key is invalid and does not run. Correct it in the data that the key supplier reads"),
         /** This node cannot list the keys of a keyed job. */

@@ -1,5 +1,8 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.internal.outcome.RunFacts.Stop;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
@@ -113,14 +116,15 @@ final class Run {
                 return;
             }
             late = reported != null || state == State.ENDED;
-            call = new RunCall(identity, task, calls, this::update);
+            call = new RunCall(identity, task, new RunProgress(context), calls, this::update);
             calls.add(call);
         }
         boolean binds = !late && admissionBound.compareAndSet(false, true);
         call.onScheduler(() -> {
             try (Admission.Scope inherited = context.bind();
                     Admission.Scope work = binds ? admission.bind() : () -> {};
-                    Admission.Scope observer = CallObserver.CURRENT.bind(call)) {
+                    Admission.Scope observer = CallObserver.CURRENT.bind(call);
+                    Admission.Scope progress = RunProgress.CURRENT.bind(call.progress())) {
                 task.runnable().run();
             } finally {
                 if (binds) {
@@ -258,21 +262,26 @@ final class Run {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-        Outcome outcome;
-        if (stopReason != null) {
-            outcome = stopReason;
-        } else if (context.values(AdmittedWork.class).stream().anyMatch(AdmittedWork::wasThreadInterrupted)) {
-            // A method that catches the interrupt returns normally, although its work is not done.
-            outcome = Outcome.INTERRUPTED;
-        } else if (failure != null) {
-            outcome =
-                    interrupted || !holdsLease || anyCall(RunCall::wasCutShort) ? Outcome.INTERRUPTED : Outcome.FAILED;
-        } else {
-            outcome = calls.stream().allMatch(RunCall::wasSkipped) ? Outcome.SKIPPED : Outcome.SUCCEEDED;
+        RunFacts facts =
+                calls.stream().map(RunCall::facts).reduce(RunFacts.NONE.and(howStopped(holdsLease)), RunFacts::and);
+        Outcome outcome = facts.outcome();
+        if (failure == null && outcome == Outcome.FAILED) {
+            failure = new IllegalStateException(RunProgress.ROLLED_BACK);
         }
         Result result = new Result(outcome, elapsed(), failure, outcome != reported);
         reported = outcome;
         return result;
+    }
+
+    private Stop howStopped(boolean holdsLease) {
+        if (stopReason != null) {
+            return switch (stopReason) {
+                case TIMED_OUT -> Stop.TIMED_OUT;
+                case CANCELLED -> Stop.CANCELLED;
+                default -> Stop.INTERRUPTED;
+            };
+        }
+        return interrupted || !holdsLease ? Stop.GRANT_ENDED : Stop.NONE;
     }
 
     void closeAdmission() {

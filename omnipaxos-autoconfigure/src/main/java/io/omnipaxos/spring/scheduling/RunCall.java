@@ -2,6 +2,8 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.fencing.JobRun;
 import io.omnipaxos.internal.fencing.OpenTransactions;
+import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.guard.CallObserver;
 import java.lang.reflect.Method;
@@ -32,8 +34,6 @@ final class RunCall implements CallObserver, JobRun {
         /** The guard has refused the first one. */
         REFUSED,
         ADMITTED,
-        /** Was admitted, but other advice has skipped the method. */
-        SKIPPED,
         /** The guard has refused a later one. */
         RETRY_REFUSED
     }
@@ -44,6 +44,7 @@ final class RunCall implements CallObserver, JobRun {
     private final JobTask task;
     private final List<RunCall> callsOfRun;
     private final Runnable listener;
+    private final RunProgress progress;
     private final OpenTransactions openTransactions;
     private final CompletableFuture<RuntimeException> cancellation = new CompletableFuture<>();
 
@@ -57,13 +58,13 @@ final class RunCall implements CallObserver, JobRun {
     private boolean barred;
     private @Nullable Throwable failure;
     private long lastActiveNanos = System.nanoTime();
-    private volatile boolean cutShort;
 
     /**
      * @param callsOfRun thread-safe; will include this one
      * @param listener called when the call may have begun or ceased to work, without its lock
      */
-    RunCall(RunIdentity run, JobTask task, List<RunCall> callsOfRun, Runnable listener) {
+    RunCall(RunIdentity run, JobTask task, RunProgress progress, List<RunCall> callsOfRun, Runnable listener) {
+        this.progress = progress;
         this.run = run;
         this.task = task;
         this.callsOfRun = callsOfRun;
@@ -215,15 +216,6 @@ final class RunCall implements CallObserver, JobRun {
     }
 
     @Override
-    public synchronized void skipped(Class<?> type, Method method) {
-        if (attempt == Attempt.ADMITTED
-                && isOwn(method)
-                && task.method().getDeclaringClass().isAssignableFrom(type)) {
-            attempt = Attempt.SKIPPED;
-        }
-    }
-
-    @Override
     public void onStop(Consumer<RuntimeException> action) {
         CompletableFuture<Void> unused = cancellation.thenAccept(action);
     }
@@ -271,8 +263,8 @@ final class RunCall implements CallObserver, JobRun {
     }
 
     @Override
-    public void cutShort() {
-        cutShort = true;
+    public RunProgress progress() {
+        return progress;
     }
 
     /**
@@ -285,13 +277,30 @@ final class RunCall implements CallObserver, JobRun {
         if (!timeIsStored || position == 0) {
             return !timeIsStored;
         }
-        if (run.repeatsTime() || cutShort || callsOfRun.get(position - 1).wasCutShort()) {
-            doubt = new IllegalStateException("Call " + (position + 1) + " of the run was left out, because its time is"
-                    + " stored and it may have committed before. Check whether its work was done");
-            LOGGER.error("The job {} is incomplete: {}", run.job(), doubt.getMessage());
+        if (run.repeatsTime()
+                || progress.wasCutShort()
+                || callsOfRun.get(position - 1).progress.wasCutShort()) {
+            leaveOut("Call " + (position + 1) + " of the run was left out, because its time is stored and it may have"
+                    + " committed before. Check whether its work was done");
             return false;
         }
         return true;
+    }
+
+    /** An operator who reruns a failure has been told to check it. */
+    @Override
+    public synchronized boolean entersForgottenTime() {
+        boolean enters = run.repeatsFailure();
+        if (!enters) {
+            leaveOut("The method was not called, because this time may have committed before a backup was restored."
+                    + " Check whether its work was done. If not, use the action rerun-job");
+        }
+        return enters;
+    }
+
+    private void leaveOut(String reason) {
+        doubt = new IllegalStateException(reason);
+        LOGGER.error("The job {} is incomplete: {}", run.job(), reason);
     }
 
     @Override
@@ -318,19 +327,21 @@ final class RunCall implements CallObserver, JobRun {
     }
 
     synchronized boolean wasAdmitted() {
-        return attempt == Attempt.ADMITTED || attempt == Attempt.SKIPPED || attempt == Attempt.RETRY_REFUSED;
+        return attempt == Attempt.ADMITTED || attempt == Attempt.RETRY_REFUSED;
     }
 
-    synchronized boolean wasSkipped() {
-        return attempt == Attempt.SKIPPED;
+    synchronized RunFacts facts() {
+        return thrown() == null ? progress.facts() : progress.facts().and(RunFacts.Ending.THREW);
     }
 
-    boolean wasCutShort() {
-        return cutShort;
+    /** Includes an exception that the method or its advice has caught, if that has left the work incomplete. */
+    synchronized @Nullable Throwable failure() {
+        Throwable thrown = thrown();
+        return thrown != null ? thrown : progress.failure();
     }
 
     /** The guard skips an attempt by returning normally. */
-    synchronized @Nullable Throwable failure() {
+    private @Nullable Throwable thrown() {
         if (doubt != null) {
             return doubt;
         }

@@ -2,6 +2,8 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.Turn;
 import java.util.function.Supplier;
 
@@ -23,6 +25,15 @@ record RunIdentity(String job, Turn id, Claim claim, long previousCursor, Suppli
         return claim.attempt() > 1
                 || jobRecord.get().runs().stream()
                         .anyMatch(run -> !run.id().equals(id) && run.claim().scheduledAt() == claim.scheduledAt());
+    }
+
+    /** Whether an operator has asked to repeat a run that has reported its failure. */
+    boolean repeatsFailure() {
+        return claim.trigger() == Trigger.MANUAL_RERUN
+                && jobRecord.get().runs().stream()
+                        .anyMatch(run -> run.claim().scheduledAt() == claim.scheduledAt()
+                                && run.outcome().isFailure()
+                                && run.outcome() != Outcome.INTERRUPTED);
     }
 
     /** A record without this run proves nothing, because the node may be replaying its log after a restart. */

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.state;
 
 import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.AppendException;
@@ -127,7 +128,10 @@ final class MapCalls {
         try {
             return call.get().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failure) {
-            throw unwrapped(map, failure.getCause());
+            RuntimeException cause = unwrapped(map, failure.getCause());
+            boolean isStale =
+                    cause instanceof AppendException append && append.outcome() == AppendException.Outcome.STALE_TOKEN;
+            throw isStale ? RunProgress.refuse(cause) : cause;
         } catch (TimeoutException timedOut) {
             throw failed(map, Outcome.UNKNOWN, "no response within " + timeout.toMillis() + "ms", timedOut);
         } catch (InterruptedException interrupted) {

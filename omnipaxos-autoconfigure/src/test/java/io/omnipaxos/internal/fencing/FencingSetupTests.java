@@ -157,13 +157,23 @@ class FencingSetupTests {
     }
 
     @Test
-    void methodWithoutATransactionWarnsOnce(CapturedOutput output) {
+    void methodThatWritesWithoutATransactionWarnsOnce(CapturedOutput output) {
         application.withBean(Untransacted.class).run(context -> {
-            context.getBean(Untransacted.class).run();
-            context.getBean(Untransacted.class).run();
+            context.getBean(Untransacted.class).run(jdbc);
+            context.getBean(Untransacted.class).run(jdbc);
         });
 
         assertThat(output.getAll()).containsOnlyOnce("Untransacted.run() has run without a transaction");
+    }
+
+    @Test
+    void idleOutboxDoesNotWarn(CapturedOutput output) {
+        application.withBean(Outbox.class, () -> new Outbox(jdbc)).run(context -> {
+            context.getBean(Outbox.class).withTemplate();
+            context.getBean(Outbox.class).withService();
+        });
+
+        assertThat(output.getAll()).doesNotContain("WARN");
     }
 
     @Test
@@ -392,7 +402,42 @@ class FencingSetupTests {
     static class Untransacted {
 
         @LeaderOnly(fenced = true)
-        public void run() {}
+        public void run(JdbcTemplate jdbc) {
+            List.of(1).forEach(item -> new AutoCommitting(jdbc).write());
+        }
+    }
+
+    static class Outbox {
+
+        private final JdbcTemplate jdbc;
+
+        Outbox(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @LeaderOnly(fenced = true)
+        public void withTemplate() {
+            for (long token : pending()) {
+                new TransactionTemplate().executeWithoutResult(status -> jdbc.update("delete from mail", token));
+            }
+        }
+
+        @LeaderOnly(fenced = true)
+        public void withService() {
+            pending().forEach(token -> new Sender().send(jdbc));
+        }
+
+        private List<Long> pending() {
+            return jdbc.queryForList("select token from omnipaxos_fence where 1 = 0", Long.class);
+        }
+    }
+
+    static class Sender {
+
+        @Transactional
+        public void send(JdbcTemplate jdbc) {
+            jdbc.update("delete from mail");
+        }
     }
 
     static class Orders {

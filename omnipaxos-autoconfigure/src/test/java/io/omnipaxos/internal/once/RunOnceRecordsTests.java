@@ -178,7 +178,7 @@ class RunOnceRecordsTests {
         assertThatExceptionOfType(LockException.class)
                 .isThrownBy(() -> runner.run("seed", Duration.ZERO, runs::incrementAndGet))
                 .withMessage("Run-once work 'seed' did not run: the cluster is unavailable: no quorum");
-        runner.runOrDefer("seed", attempt -> runs.incrementAndGet());
+        runner.runOrDefer("seed", attempt -> attempt.progress().enter(runs::incrementAndGet));
         await().untilAsserted(() -> assertThat(records.unfinished())
                 .extracting(RunOnceRecord::state)
                 .containsExactly(State.PENDING));
@@ -232,7 +232,7 @@ class RunOnceRecordsTests {
             runner.runOrDefer("schema", attempt -> {
                 throw new IllegalStateException("no schema");
             });
-            runner.runOrDefer("seed", attempt -> runs.incrementAndGet());
+            runner.runOrDefer("seed", attempt -> attempt.progress().enter(runs::incrementAndGet));
             assertThat(elsewhere.isHeld()).isTrue();
         }
 
@@ -246,7 +246,7 @@ class RunOnceRecordsTests {
         records.markCompleted("done");
         try (FencedLock elsewhere =
                 locks.tryLock(RunOnceRunner.lockKey("schema"), LONG).orElseThrow()) {
-            runner.runOrDefer("schema", attempt -> {});
+            runner.runOrDefer("schema", attempt -> attempt.progress().enter(() -> null));
 
             assertThatExceptionOfType(LockTakenException.class)
                     .isThrownBy(() -> runner.run("seed", Duration.ZERO, runs::incrementAndGet))

@@ -4,10 +4,8 @@ import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.spring.docs.Promtool;
-import io.omnipaxos.spring.guard.CallObserver;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A job runs on time, or its status, the log and a shipped alert say why it does not. */
@@ -224,7 +221,7 @@ class JobPromiseTests {
                         "advice skips a daily run",
                         Reason.SKIPPED,
                         "Skipped",
-                        s -> s.start(DAILY).leader.work = JobPromiseTests::skip),
+                        s -> s.start(DAILY).leader.adviceSkips = true),
                 reported(
                         "a daily run is interrupted",
                         Reason.INTERRUPTED,
@@ -290,15 +287,6 @@ class JobPromiseTests {
                     s.crash(s.follower);
                     s.cluster.elect(s.node(NO_JOB));
                 }));
-    }
-
-    /** What the guard and an exclusive method report when the lock is taken. */
-    private static void skip() {
-        Method method = ReflectionUtils.findMethod(Runnable.class, "run");
-        CallObserver observer = CallObserver.of(method, false);
-        observer.admit();
-        observer.skipped(Runnable.class, method);
-        observer.completed(null);
     }
 
     private static void fail() {

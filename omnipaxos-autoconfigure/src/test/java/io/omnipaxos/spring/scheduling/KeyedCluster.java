@@ -254,7 +254,7 @@ final class KeyedCluster {
             Runnable handler = () -> {
                 started.add(new Started(
                         key, ScheduledRun.current().orElseThrow().scheduledTime(), cluster.now, process.pid));
-                work.accept(key);
+                SimulatedNode.asMethod(() -> work.accept(key));
             };
             return new JobTask(
                     schedule,

@@ -6,6 +6,7 @@ import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -60,6 +61,7 @@ final class SimulatedNode implements Leadership {
     Duration clockOffset = Duration.ZERO;
     Supplier<Fault> faults = () -> Fault.NONE;
     Runnable work = () -> {};
+    boolean adviceSkips;
     JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false);
     Consumer<Runnable> wrapper = Runnable::run;
     Duration drainTimeout = Duration.ofSeconds(10);
@@ -219,7 +221,9 @@ final class SimulatedNode implements Leadership {
         Runnable method = () -> {
             cluster.started.add(new SimulatedCluster.Started(
                     pid, ScheduledRun.current().orElseThrow().scheduledTime(), cluster.now));
-            work.run();
+            if (!adviceSkips) {
+                asMethod(work);
+            }
         };
         JobTimer timer = jobs.add(
                 options,
@@ -237,6 +241,14 @@ final class SimulatedNode implements Leadership {
         timer.scheduledAs(spring.future);
         timers.add(spring);
         return this;
+    }
+
+    /** Reports the work to its run, as the guard does for a method. */
+    static void asMethod(Runnable work) {
+        RunProgress.CURRENT.get().enter(() -> {
+            work.run();
+            return null;
+        });
     }
 
     /** As Spring does when it destroys a bean. */

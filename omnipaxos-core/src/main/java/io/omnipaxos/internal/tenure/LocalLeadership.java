@@ -254,7 +254,11 @@ public final class LocalLeadership implements Leadership {
 
     @Override
     public boolean isLeader() {
-        return admissions.usableLease() != null;
+        boolean leads = admissions.usableLease() != null;
+        if (!leads) {
+            admissions.noteDenial();
+        }
+        return leads;
     }
 
     @Override
@@ -288,7 +292,11 @@ public final class LocalLeadership implements Leadership {
     @Override
     public boolean holdsLease(long fencingToken) {
         Lease held = admissions.heldLease();
-        return held != null && held.fencingToken() == fencingToken;
+        boolean holds = held != null && held.fencingToken() == fencingToken;
+        if (!holds && admissions.findBoundToken().equals(OptionalLong.of(fencingToken))) {
+            admissions.noteDenial();
+        }
+        return holds;
     }
 
     @Override

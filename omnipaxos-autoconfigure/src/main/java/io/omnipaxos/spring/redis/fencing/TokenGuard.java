@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.redis.fencing;
 
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.spring.StaleTokenException;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +162,7 @@ public final class TokenGuard {
             }
             Matcher stale = STALE.matcher(message);
             if (stale.find()) {
-                return new StaleTokenException(resource, token, Long.parseLong(stale.group(1)));
+                return RunProgress.refuse(new StaleTokenException(resource, token, Long.parseLong(stale.group(1))));
             }
             if (message.contains("CROSSSLOT")) {
                 return new InvalidDataAccessApiUsageException(

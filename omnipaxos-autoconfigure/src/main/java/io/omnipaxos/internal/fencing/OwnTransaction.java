@@ -1,0 +1,141 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Instant;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.ConcurrencyFailureException;
+
+/**
+ * The part that a writing transaction has in a run if it began around the run's method. It commits all of the work together with the
+ * scheduled time, or nothing. Confined to the transaction's thread.
+ */
+final class OwnTransaction {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+
+    private enum State {
+        /** Other advice may skip the method. */
+        NOT_ENTERED,
+        WORKING,
+        COMPLETE,
+        /** The method threw an exception that the application wants to commit. The time is not stored. */
+        KEPT,
+        INCOMPLETE
+    }
+
+    final Grant grant;
+    final JobRun run;
+
+    private final StoredTimes.Lookup lookup;
+
+    private State state = State.NOT_ENTERED;
+    private boolean storesTime;
+    private boolean decidesOutcome;
+    private long marker;
+
+    OwnTransaction(Grant grant, JobRun run, StoredTimes.Lookup lookup) {
+        this.grant = grant;
+        this.run = run;
+        this.lookup = lookup;
+    }
+
+    /** Makes this the transaction that stores the run's time, and returns whether the method is called. */
+    boolean claimTime() {
+        boolean enters = lookup == StoredTimes.Lookup.FORGOTTEN
+                ? run.entersForgottenTime()
+                : run.entersMethod(lookup == StoredTimes.Lookup.STORED);
+        storesTime = enters && run.isRecorded() && lookup != StoredTimes.Lookup.STORED;
+        decidesOutcome = enters;
+        if (!enters && lookup == StoredTimes.Lookup.STORED) {
+            LOGGER.info(
+                    "The job {} does nothing, because its transaction for {} has already committed",
+                    run.jobName(),
+                    Instant.ofEpochMilli(run.scheduledAt()));
+        }
+        return enters;
+    }
+
+    /**
+     * After a deadlock, InnoDB and H2 roll the whole transaction back and silently begin another one. A row that this one has inserted
+     * first shows that. A savepoint would not do, because it also disappears in the implicit commit of a DDL statement.
+     */
+    void insertMarker(JdbcRows rows) throws SQLException {
+        if (storesTime && marker == 0 && rows.dialect() != SqlDialect.POSTGRESQL) {
+            marker = ThreadLocalRandom.current().nextLong(Long.MIN_VALUE, Long.MIN_VALUE / 2);
+            rows.insertTime(grant.job(run), marker, grant.token);
+        }
+    }
+
+    void methodEntered() {
+        state = State.WORKING;
+    }
+
+    /** @param commitsFailure whether the application has said that the method's exception does not roll back */
+    void methodEnded(boolean commitsFailure) {
+        RunFacts facts = run.progress().factsOfOwnTransaction();
+        Outcome outcome = facts.outcome();
+        if (outcome == Outcome.SUCCEEDED) {
+            state = State.COMPLETE;
+        } else {
+            state = outcome == Outcome.FAILED && commitsFailure ? State.KEPT : State.INCOMPLETE;
+        }
+    }
+
+    boolean isIncomplete() {
+        return state == State.INCOMPLETE;
+    }
+
+    /**
+     * The time is inserted last, because an earlier insert of a paused leader would block the rerun. Throws no
+     * {@code TransactionException}, after which Spring would not roll back.
+     */
+    void beforeCommit(JdbcRows rows) throws SQLException {
+        if (isIncomplete()) {
+            throw new IllegalStateException(
+                    "The transaction of " + run.jobName() + " was rolled back, because its method did not complete");
+        }
+        Resource job = grant.job(run);
+        if (marker != 0) {
+            if (!rows.hasTime(job, marker)) {
+                throw new ConcurrencyFailureException("The transaction of " + run.jobName()
+                        + " cannot commit, because the database has rolled back its first part, as after a deadlock."
+                        + " Do not catch that exception, or use a transaction for each item");
+            }
+            rows.deleteTime(job, marker);
+        }
+        if (storesTime && state == State.COMPLETE) {
+            insertTime(rows, job);
+        }
+    }
+
+    private void insertTime(JdbcRows rows, Resource job) throws SQLException {
+        Savepoint before = run.sharesTime() ? rows.connection().setSavepoint() : null;
+        try {
+            rows.insertTime(job, run.scheduledAt(), grant.token);
+        } catch (SQLException failure) {
+            if (before == null || !SqlDialect.isDuplicateKey(failure)) {
+                throw failure;
+            }
+            rows.connection().rollback(before);
+        }
+    }
+
+    /** If the commit was sent, its outcome is unknown. A rollback proves nothing then, because JPA skips it after a failed commit. */
+    void ended(boolean committed, boolean commitWasSent) {
+        if (!decidesOutcome) {
+            return;
+        }
+        if (committed && state == State.COMPLETE) {
+            run.progress().committed();
+        } else if (!committed && commitWasSent && state == State.COMPLETE) {
+            run.progress().disrupted(null);
+        } else if (!committed) {
+            run.progress().rolledBack();
+        }
+    }
+}

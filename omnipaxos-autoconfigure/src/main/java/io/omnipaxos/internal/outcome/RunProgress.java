@@ -1,0 +1,147 @@
+package io.omnipaxos.internal.outcome;
+
+import io.omnipaxos.internal.outcome.RunFacts.Ending;
+import io.omnipaxos.internal.outcome.RunFacts.Stop;
+import io.omnipaxos.internal.outcome.RunFacts.Transactions;
+import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.token.StopListener;
+import io.omnipaxos.leadership.WorkContext;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the facts of one call of a run. Each attempt replaces those of the previous one, except for a stop. Thread-safe. */
+public final class RunProgress implements StopListener {
+
+    /** Bound to the work of the call, and so also to its tasks. */
+    public static final WorkContext.Key<RunProgress> CURRENT = new WorkContext.Key<>();
+
+    /** Describes a rollback without an exception. */
+    public static final String ROLLED_BACK = "Its transaction did not commit";
+
+    private final List<AdmittedWork> admissions;
+
+    private RunFacts facts = RunFacts.NONE;
+    private @Nullable Throwable failure;
+    private boolean isInMethod;
+    private boolean wasCutShort;
+
+    /**
+     * The application's method.
+     *
+     * @param <E> what it throws
+     */
+    @FunctionalInterface
+    public interface Body<E extends Throwable> {
+        @Nullable
+        Object call() throws E;
+    }
+
+    /** @param context has the admissions whose end interrupts the call */
+    public RunProgress(WorkContext context) {
+        this.admissions = context.values(AdmittedWork.class);
+    }
+
+    /** Notes a refusal in the run of the calling thread, if there is one. The application may catch the exception, which is returned. */
+    public static <E extends Throwable> E refuse(E refusal) {
+        RunProgress current = CURRENT.get();
+        if (current != null) {
+            current.cutShort(Transactions.REFUSED, refusal);
+        }
+        return refusal;
+    }
+
+    /** Makes an attempt. No advice may lie between this and the method. */
+    public <E extends Throwable> @Nullable Object enter(Body<E> method) throws E {
+        synchronized (this) {
+            facts = RunFacts.NONE.and(facts.stop());
+            failure = null;
+            isInMethod = true;
+        }
+        Object result;
+        try {
+            result = method.call();
+        } catch (Throwable thrown) {
+            leave(thrown);
+            throw thrown;
+        }
+        leave(failureOf(result));
+        return result;
+    }
+
+    private static @Nullable Throwable failureOf(@Nullable Object result) {
+        return result instanceof CompletableFuture<?> future && future.isCompletedExceptionally()
+                ? future.<@Nullable Throwable>handle((value, thrown) -> thrown).join()
+                : null;
+    }
+
+    private synchronized void leave(@Nullable Throwable thrown) {
+        isInMethod = false;
+        facts = facts.and(thrown == null ? Ending.RETURNED : Ending.THREW);
+        if (thrown != null) {
+            failure = thrown;
+        }
+        if (thrown instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
+            facts = facts.and(Stop.INTERRUPTED);
+        }
+    }
+
+    /** A method that polls its leadership, or whose nested call is skipped or rejected, returns normally with its work incomplete. */
+    @Override
+    public synchronized void toldToStop() {
+        if (isInMethod) {
+            facts = facts.and(Stop.INTERRUPTED);
+        }
+    }
+
+    /** The method's own transaction did not commit. */
+    public synchronized void rolledBack() {
+        facts = facts.and(Transactions.ROLLED_BACK);
+    }
+
+    /** See {@link Transactions#DISRUPTED}. */
+    public void disrupted(@Nullable Throwable cause) {
+        cutShort(Transactions.DISRUPTED, cause);
+    }
+
+    private synchronized void cutShort(Transactions how, @Nullable Throwable cause) {
+        facts = facts.and(how);
+        wasCutShort = true;
+        if (failure == null) {
+            failure = cause;
+        }
+    }
+
+    /**
+     * Returns the facts that decide whether the method's own transaction commits. They leave out a disrupted inner transaction: if the
+     * method has handled that, a rollback would only lose more work.
+     */
+    public synchronized RunFacts factsOfOwnTransaction() {
+        RunFacts all = facts();
+        return all.transactions() == Transactions.DISRUPTED ? withIntactTransactions(all) : all;
+    }
+
+    /** The method's own transaction has committed as complete, so a rerun would do nothing. */
+    public synchronized void committed() {
+        facts = withIntactTransactions(facts);
+        failure = null;
+    }
+
+    private static RunFacts withIntactTransactions(RunFacts facts) {
+        return new RunFacts(facts.ending(), facts.stop(), Transactions.INTACT);
+    }
+
+    public synchronized RunFacts facts() {
+        return admissions.stream().anyMatch(AdmittedWork::wasThreadInterrupted) ? facts.and(Stop.INTERRUPTED) : facts;
+    }
+
+    /** Returns why the latest attempt is incomplete, even if the application has caught the exception. */
+    public synchronized @Nullable Throwable failure() {
+        return failure;
+    }
+
+    /** Whether any attempt was refused or disrupted. */
+    public synchronized boolean wasCutShort() {
+        return wasCutShort;
+    }
+}
