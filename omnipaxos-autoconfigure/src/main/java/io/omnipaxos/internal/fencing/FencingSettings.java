@@ -3,10 +3,12 @@ package io.omnipaxos.internal.fencing;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * How a context fences its transactions.
  *
+ * @param rowOwner supplies the {@link #clusterId}, which is known only once the node's beans exist
  * @param allMethods whether methods are fenced without saying so
  * @param table goes into SQL as it is
  * @param createsTable whether a missing table is created in the database with this URL
@@ -14,7 +16,7 @@ import java.util.function.Predicate;
  * @param hasEnded whether the assignment of a lock's token is known to have ended for good
  */
 public record FencingSettings(
-        String clusterId,
+        Supplier<String> rowOwner,
         boolean allMethods,
         String table,
         Predicate<String> createsTable,
@@ -22,4 +24,22 @@ public record FencingSettings(
         LongPredicate hasEnded) {
 
     public static final String DEFAULT_TABLE = "omnipaxos_fence";
+
+    /** The width of the column {@code cluster_id}. */
+    private static final int MAX_ID_LENGTH = 63;
+
+    /** Returns the id under which the rows of this context are stored. */
+    public String clusterId() {
+        return rowOwner.get();
+    }
+
+    /** Returns an id for the rows of a log that no real cluster shares. A real cluster's id has no dot. */
+    public static String separateId(String clusterId, String purpose) {
+        String id = clusterId + "." + purpose;
+        if (id.length() <= MAX_ID_LENGTH) {
+            return id;
+        }
+        String suffix = ".%08x.%s".formatted(clusterId.hashCode(), purpose);
+        return clusterId.substring(0, MAX_ID_LENGTH - suffix.length()) + suffix;
+    }
 }

@@ -3,12 +3,16 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.fencing.FencingSettings;
+import io.omnipaxos.internal.fencing.TestKit;
 import io.omnipaxos.internal.transaction.PersistenceContexts;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.node.NodeSettings;
+import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.database.LogDatabase.SchemaInitialization;
 import io.omnipaxos.spring.node.BeanLeadership;
 import io.omnipaxos.spring.node.NeverLeader;
 import io.omnipaxos.spring.propagation.PropagationPostProcessor;
+import io.omnipaxos.spring.validation.PeerAddressChecks;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -17,6 +21,7 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -66,13 +71,20 @@ class FencingConfiguration {
                 && properties.storage().type() == OmniPaxosProperties.Storage.Type.MEMORY;
         Supplier<Leadership> leadership = SingletonSupplier.of(omniPaxosLeadership::getObject);
         Coordinator coordinator = omniPaxosCoordinator.getIfAvailable();
+        TestKit kit = beanFactory.getBeanProvider(TestKit.class).getIfAvailable();
+        boolean isReplaced = kit != null && (kit.replacesLog() || isInMemory);
+        // The tokens of a log that ends with this process would refuse those of the next log on the same database.
+        Supplier<String> rowOwner = SingletonSupplier.of(
+                () -> isReplaced || (isInMemory && leadership.get() instanceof BeanLeadership && isAlone(beanFactory))
+                        ? FencingSettings.separateId(properties.clusterId(), kit == null ? "memory" : "test")
+                        : properties.clusterId());
         FencingSettings settings = new FencingSettings(
-                properties.clusterId(),
+                rowOwner,
                 properties.fencing().allMethods(),
                 properties.fencing().tableName(),
                 url -> initialization == SchemaInitialization.ALWAYS
                         || (initialization == SchemaInitialization.EMBEDDED && url.startsWith("jdbc:h2:mem:")),
-                () -> isInMemory || !(leadership.get() instanceof BeanLeadership),
+                () -> isReplaced || isInMemory || !(leadership.get() instanceof BeanLeadership),
                 token -> coordinator != null && coordinator.hasEnded(token));
         Fencing fencing = new Fencing(
                 settings,
@@ -90,6 +102,12 @@ class FencingConfiguration {
                 omniPaxosPropagationPostProcessor.refreshed(context.getBeanFactory());
             }
         };
+    }
+
+    /** The peers of a node may have a durable log or an earlier release, and all must fence with the same rows. */
+    private static boolean isAlone(BeanFactory beans) {
+        return beans.getBean(NodeSettings.class).configuration().nodes().size() == 1
+                && !PeerAddressChecks.hasPeers(beans.getBean(OmniPaxosConnectionDetails.class));
     }
 
     /** Exists once Flyway, Liquibase and SQL scripts have run, even with lazy initialization. */

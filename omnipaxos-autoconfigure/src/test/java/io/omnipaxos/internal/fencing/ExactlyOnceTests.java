@@ -267,9 +267,9 @@ class ExactlyOnceTests {
         try (FencedLock live = locks.tryLock("live").orElseThrow()) {
             FencedLock crashed = locks.tryLock("crashed").orElseThrow();
             crashed.close();
-            leaveRow("omnipaxos", "live", live.fencingToken());
-            leaveRow("omnipaxos", "crashed", crashed.fencingToken());
-            leaveRow("omnipaxos", "not applied yet", crashed.fencingToken() + 1000);
+            leaveRow("omnipaxos.memory", "live", live.fencingToken());
+            leaveRow("omnipaxos.memory", "crashed", crashed.fencingToken());
+            leaveRow("omnipaxos.memory", "not applied yet", crashed.fencingToken() + 1000);
             leaveRow("other", "foreign", crashed.fencingToken());
 
             context.getBean(Work.class).exclusive("order", ExactlyOnceTests::insertInvoice);

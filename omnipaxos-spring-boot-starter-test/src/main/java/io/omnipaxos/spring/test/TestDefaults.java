@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.test;
 
+import io.omnipaxos.internal.fencing.TestKit;
 import java.util.HashMap;
 import java.util.Map;
 import org.springframework.aot.AotDetector;
@@ -52,6 +53,7 @@ record TestDefaults(boolean leadership) implements ContextCustomizer {
             register(context, ContextPause.BEAN_NAME, ContextPause.class);
         }
         register(context, "omniPaxosTestJobs", TestJobs.class);
+        context.getBeanFactory().registerSingleton(TestKit.BEAN_NAME, new TestKit(leadership));
     }
 
     /** A context that was processed ahead of time has the definition already. */

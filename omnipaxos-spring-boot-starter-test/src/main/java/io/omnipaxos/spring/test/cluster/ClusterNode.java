@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.test.cluster;
 
 import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.internal.fencing.TestKit;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -224,6 +225,7 @@ final class ClusterNode {
 
     private void prepare(GenericApplicationContext starting) {
         starting.registerBean(StorageFactory.class, () -> this::openStorage);
+        starting.registerBean(TestKit.BEAN_NAME, TestKit.class, () -> new TestKit(true));
         starting.registerBean(TransportFactory.class, () -> () -> network.transport(pid));
         starting.registerBean(OmniPaxosConnectionDetails.class, this::connectionDetails);
         starting.addApplicationListener(onlyOf(PayloadApplicationEvent.class, changed));
