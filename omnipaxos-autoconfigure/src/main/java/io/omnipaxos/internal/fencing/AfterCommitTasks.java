@@ -2,6 +2,7 @@ package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.admission.Nesting;
 import io.omnipaxos.internal.concurrent.Confinement;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.timers.AsyncCalls;
 import io.omnipaxos.internal.transaction.Listeners;
 import io.omnipaxos.leadership.WorkContext;
@@ -55,6 +56,7 @@ public final class AfterCommitTasks implements TransactionExecutionListener {
                 || value instanceof Grant
                 || value instanceof FencedCall
                 || value instanceof JobRun
+                || value instanceof RunProgress
                 || value instanceof AsyncCalls;
     }
 

@@ -97,6 +97,14 @@ class AfterCommitTasksTests {
     }
 
     @Test
+    void listenerCannotAlterTheOutcomeOfItsRun() {
+        orders.migrate(() -> context.publishEvent(new Shipped(reporting(
+                () -> assertThat(WorkContext.current().values(Object.class)).isEmpty()))));
+
+        task.join();
+    }
+
+    @Test
     void taskOfAfterCommitCallbackWritesAfterTheRelease() {
         orders.ship(() -> afterCommit(() -> executor.execute(writeLater())));
 
@@ -307,6 +315,12 @@ class AfterCommitTasksTests {
         @RunOnce(value = "import", fenced = true)
         @Transactional
         void once(Runnable body) {
+            body.run();
+        }
+
+        @RunOnce(value = "migration", fenced = true)
+        @Transactional
+        void migrate(Runnable body) {
             body.run();
         }
 
