@@ -451,8 +451,13 @@ abstract class RunOutcomeContract {
 
     /** Fails the running transactions as a successor would, but leaves this node the holder. */
     private void replaceMark() {
-        new JdbcTemplate(new DelegatingDataSource(database))
-                .update("update omnipaxos_fence set incarnation = token where incarnation <> 0");
+        JdbcTemplate other = new JdbcTemplate(new DelegatingDataSource(database));
+        for (String id :
+                other.queryForList("select resource_id from omnipaxos_fence where scheduled_time = 0", String.class)) {
+            other.update(
+                    "update omnipaxos_fence set incarnation = incarnation / 2 where resource_id = ? and scheduled_time = 0",
+                    id);
+        }
     }
 
     private TransactionTemplate transactions() {
