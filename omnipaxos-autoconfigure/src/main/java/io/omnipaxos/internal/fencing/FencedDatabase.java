@@ -2,6 +2,7 @@ package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.fencing.JdbcRows.TimeRow;
+import io.omnipaxos.internal.fencing.NonBlockingRows.LockedException;
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.spring.StartupFault;
 import java.security.SecureRandom;
@@ -10,6 +11,8 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +35,17 @@ final class FencedDatabase {
     private static final SecureRandom INCARNATIONS = new SecureRandom();
     private static final int MAX_ATTEMPTS = 20;
     private static final int RAISES_PER_SWEEP = 1024;
+    private static final int STATEMENT_SECONDS = 10;
+
+    /** Rows that are not deleted in time are deleted later. */
+    private static final int CLEAN_UP_SECONDS = 1;
+
+    /** A timeout costs all work of the application's transaction. */
+    private static final int IN_TRANSACTION_SECONDS = 30;
 
     private final DataSource dataSource;
+    private final LockedRows lockedRows = new LockedRows();
+    private final AtomicBoolean tagsSessions = new AtomicBoolean(true);
     private final SideConnections sideConnections = new SideConnections();
     private final AtomicLong lockRaises = new AtomicLong();
 
@@ -79,6 +91,10 @@ final class FencedDatabase {
         return dataSource;
     }
 
+    SessionTags newTags() {
+        return new SessionTags(tagsSessions);
+    }
+
     void close() {
         sideConnections.close();
     }
@@ -103,34 +119,46 @@ final class FencedDatabase {
     /** @param busy the connection of a transaction that the calling thread has open */
     Mark raise(Grant grant, @Nullable Connection busy) throws SQLException {
         FencingSettings settings = grant.settings;
-        grant.requireNotStopped();
-        if (!grant.isHeld()) {
-            throw grant.refuse(StaleGrantException.ended(grant.resource, grant.token));
-        }
+        long start = System.nanoTime();
         try {
-            return execute(settings, busy, rows -> {
-                if (grant.databases.add(this) && grant.resource.kind() == Resource.Kind.LOCK) {
-                    sweepIfDue(rows, settings);
+            while (true) {
+                grant.requireNotStopped();
+                if (!grant.isHeld()) {
+                    throw StaleGrantException.ended(grant.resource, grant.token);
                 }
-                return FenceProtocol.raise(
-                        rows,
-                        grant.resource,
-                        grant.token,
-                        grant::isHeld,
-                        settings.tokensRestart().getAsBoolean(),
-                        INCARNATIONS::nextLong);
-            });
+                try {
+                    return execute(settings, busy, rows -> raise(grant, new NonBlockingRows(rows, grant, lockedRows)));
+                } catch (LockedException locked) {
+                    lockedRows.await(grant, locked, start, mayHoldConnection());
+                }
+            }
         } catch (StaleGrantException stale) {
             boolean isForeign =
                     stale.newestToken() > grant.token && grant.isHeld() && grant.resource.kind() != Resource.Kind.JOB;
             throw grant.refuse(isForeign ? stale.withAdvice(foreignTokenAdvice(settings)) : stale);
         } catch (SQLException failure) {
             // A former holder that is paused in its commit blocks the row. That is no failure of the job.
-            if (grant.run != null && (SqlDialect.isConflict(failure) || Disruptions.isConnectionFailure(failure))) {
+            if (grant.run != null
+                    && (SqlDialect.isConflict(failure)
+                            || SqlDialect.isTimeout(failure)
+                            || Disruptions.isConnectionFailure(failure))) {
                 grant.run.progress().disrupted(failure);
             }
             throw failure;
         }
+    }
+
+    private Mark raise(Grant grant, FenceRows rows) throws SQLException {
+        if (grant.databases.add(this) && grant.resource.kind() == Resource.Kind.LOCK) {
+            sweepIfDue(rows, grant.settings);
+        }
+        return FenceProtocol.raise(
+                rows,
+                grant.resource,
+                grant.token,
+                grant::isHeld,
+                grant.settings.tokensRestart().getAsBoolean(),
+                INCARNATIONS::nextLong);
     }
 
     private static String foreignTokenAdvice(FencingSettings settings) {
@@ -140,7 +168,7 @@ final class FencedDatabase {
     }
 
     /** Rows are left behind only by raises, so sweeping at their pace bounds the table without a thread or a clock. */
-    private void sweepIfDue(JdbcRows rows, FencingSettings settings) throws SQLException {
+    private void sweepIfDue(FenceRows rows, FencingSettings settings) throws SQLException {
         if (lockRaises.getAndIncrement() % RAISES_PER_SWEEP == 0) {
             FenceProtocol.sweep(rows, settings.clusterId(), settings.hasEnded());
         }
@@ -190,28 +218,44 @@ final class FencedDatabase {
 
     private void cleanUp(Grant grant, Statements<Boolean> deletions) {
         try {
-            execute(grant.settings, null, deletions);
+            execute(grant.settings, null, CLEAN_UP_SECONDS, deletions);
         } catch (SQLException | RuntimeException failure) {
             LOGGER.debug("Fencing rows of '{}' will be deleted later", grant.resource, failure);
         }
     }
 
-    /** Threads that each hold a pooled connection and wait for another would deadlock, so they use one beside the pool. */
+    /** An open entity manager keeps its connection between transactions, and so does a suspended transaction. */
+    private static boolean mayHoldConnection() {
+        return !ManagerListener.open().isEmpty()
+                || !TransactionSynchronizationManager.getResourceMap().isEmpty();
+    }
+
     private <T> T execute(FencingSettings settings, @Nullable Connection busy, Statements<T> statements)
             throws SQLException {
-        // An open entity manager keeps its connection between transactions, and so does a suspended transaction.
-        boolean mayHoldConnection = !ManagerListener.open().isEmpty()
-                || !TransactionSynchronizationManager.getResourceMap().isEmpty();
+        return execute(settings, busy, STATEMENT_SECONDS, statements);
+    }
+
+    /** Threads that each hold a pooled connection and wait for another would deadlock, so they use one beside the pool. */
+    private <T> T execute(FencingSettings settings, @Nullable Connection busy, int seconds, Statements<T> statements)
+            throws SQLException {
+        boolean mayHoldConnection = mayHoldConnection();
         DataSource pool = mayHoldConnection ? Pools.find(dataSource) : null;
         // Only a running transaction shows which database and schema an unknown proxy selects.
         if (pool != null && (busy != null || Pools.leadsTo(dataSource, pool))) {
             try (SideConnections.Loan side = sideConnections.borrow(pool)) {
                 if (side != null && (busy == null || url(busy).equals(url(side.connection)))) {
-                    JdbcRows rows = rows(side.connection, settings);
-                    T result = attempt(busy == null ? rows : rows.inSchemaOf(busy), settings, statements);
-                    side.keep();
-                    return result;
+                    JdbcRows rows = rows(side.connection, settings, seconds);
+                    try {
+                        T result = attempt(busy == null ? rows : rows.inSchemaOf(busy), settings, statements);
+                        side.keep();
+                        return result;
+                    } catch (LockedException locked) {
+                        side.keep();
+                        throw locked;
+                    }
                 }
+            } catch (SQLException failure) {
+                throw SqlDialect.isTimeout(failure) ? SideConnections.withAdvice(failure) : failure;
             }
         }
         try (Connection connection = borrowFromPool(mayHoldConnection)) {
@@ -220,7 +264,7 @@ final class FencedDatabase {
                 throw new IllegalStateException(
                         "Fencing a running transaction needs a second connection, and the DataSource has only one");
             }
-            JdbcRows rows = rows(connection, settings);
+            JdbcRows rows = rows(connection, settings, seconds);
             boolean autoCommit = connection.getAutoCommit();
             if (!autoCommit) {
                 connection.setAutoCommit(true);
@@ -257,16 +301,22 @@ final class FencedDatabase {
         return String.valueOf(connection.getMetaData().getURL());
     }
 
+    /** Returns the rows as an application's transaction sees them. */
     static JdbcRows rows(Connection connection, FencingSettings settings) throws SQLException {
+        return rows(connection, settings, IN_TRANSACTION_SECONDS);
+    }
+
+    private static JdbcRows rows(Connection connection, FencingSettings settings, int seconds) throws SQLException {
         SqlDialect dialect = SqlDialect.of(connection);
         if (dialect == null) {
             throw new UnsupportedException(connection.getMetaData().getDatabaseProductName());
         }
-        return new JdbcRows(connection, dialect, settings.table());
+        return new JdbcRows(connection, dialect, settings.table(), seconds);
     }
 
     private static <T> T attempt(JdbcRows rows, FencingSettings settings, Statements<T> statements)
             throws SQLException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(rows.timeoutSeconds());
         boolean mayCreate = true;
         Optional<SQLException> notCreated = Optional.empty();
         for (int attempt = 1; ; attempt++) {
@@ -278,7 +328,9 @@ final class FencedDatabase {
                     notCreated = create(rows);
                 } else if (SqlDialect.isUnusableTable(failure)) {
                     throw new UnusableTableException(rows, notCreated.orElse(failure));
-                } else if (!SqlDialect.isConflict(failure) || attempt >= MAX_ATTEMPTS) {
+                } else if (!SqlDialect.isConflict(failure)
+                        || attempt >= MAX_ATTEMPTS
+                        || System.nanoTime() - deadline > 0) {
                     throw failure;
                 }
             }

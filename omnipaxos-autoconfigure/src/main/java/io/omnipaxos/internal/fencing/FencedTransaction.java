@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionStatus;
@@ -26,6 +27,7 @@ final class FencedTransaction {
 
     private @Nullable ConnectionHolder holder;
     private @Nullable OwnTransaction own;
+    private @Nullable SessionTags tags;
     private OpenTransactions.@Nullable Entry abortable;
     private boolean isCommitting;
 
@@ -94,6 +96,27 @@ final class FencedTransaction {
                         instanceof ConnectionHolder bound) {
             holder = bound;
             allowAbort();
+            tagUnlessLazy();
+        }
+    }
+
+    /** A lazy proxy would take its connection from the pool earlier than the application needs it. */
+    private void tagUnlessLazy() {
+        if (!fences.isEmpty() && (own != null || !(connection() instanceof ConnectionProxy))) {
+            tag();
+        }
+    }
+
+    private void tag() {
+        if (tags == null) {
+            tags = database().newTags();
+        }
+        try {
+            tags.add(
+                    rows(fences.get(0).grant()),
+                    fences.stream().map(Fence::mark).toList());
+        } catch (SQLException closed) {
+            // The next statement reports it.
         }
     }
 
@@ -146,10 +169,11 @@ final class FencedTransaction {
                         + " or begin the transaction with isolation = READ_COMMITTED");
             }
         } catch (SQLException failure) {
-            throw FencedDatabase.translate(failure);
+            throw translate(failure);
         }
         add(grant, connection);
         grant.joined.add(this);
+        tagUnlessLazy();
     }
 
     private void add(Grant grant, @Nullable Connection busy) {
@@ -168,7 +192,7 @@ final class FencedTransaction {
             // safe.
             boolean isHarmless = failure instanceof UnusableTableException && execution.isReadOnly();
             if (!isHarmless && !(failure instanceof UnsupportedException)) {
-                throw FencedDatabase.translate(failure);
+                throw translate(failure);
             }
             manager.warnUnfenced(String.valueOf(failure.getMessage()));
         }
@@ -191,7 +215,7 @@ final class FencedTransaction {
             own = new OwnTransaction(
                     grant, run, run.isRecorded() ? database().lookUpTime(grant, run) : StoredTimes.Lookup.NEW);
         } catch (SQLException failure) {
-            throw FencedDatabase.translate(failure);
+            throw translate(failure);
         }
     }
 
@@ -208,7 +232,7 @@ final class FencedTransaction {
         try {
             part.insertMarker(rows(part.grant));
         } catch (SQLException failure) {
-            throw FencedDatabase.translate(failure);
+            throw translate(failure);
         }
         return enters;
     }
@@ -243,6 +267,7 @@ final class FencedTransaction {
                 status.flush();
             }
             fences.sort(Comparator.comparing(Fence::grant, Grant.ORDER));
+            tag();
             fences.forEach(this::verify);
             fences.forEach(fence -> fence.grant().requireNotStopped());
         } finally {
@@ -253,7 +278,7 @@ final class FencedTransaction {
                 write();
             }
         } catch (SQLException failure) {
-            throw FencedDatabase.translate(failure);
+            throw translate(failure);
         }
         isCommitting = true;
     }
@@ -286,7 +311,7 @@ final class FencedTransaction {
                 throw grant.refuse(stale);
             }
             if (!execution.isReadOnly()) {
-                throw FencedDatabase.translate(failure);
+                throw translate(failure);
             }
         }
     }
@@ -310,11 +335,23 @@ final class FencedTransaction {
         }
         // A rollback fails only if the connection is lost.
         if (failure != null && (isOfRollback || Disruptions.isConnectionFailure(failure))) {
-            fences.stream()
-                    .map(fence -> fence.grant().run)
-                    .filter(Objects::nonNull)
-                    .forEach(run -> run.progress().disrupted(failure));
+            disrupt(failure);
         }
+    }
+
+    /** A statement of fencing that times out is no failure of the job. */
+    private RuntimeException translate(SQLException failure) {
+        if (SqlDialect.isTimeout(failure)) {
+            disrupt(failure);
+        }
+        return FencedDatabase.translate(failure);
+    }
+
+    private void disrupt(Throwable failure) {
+        fences.stream()
+                .map(fence -> fence.grant().run)
+                .filter(Objects::nonNull)
+                .forEach(run -> run.progress().disrupted(failure));
     }
 
     private JdbcRows rows(Grant grant) throws SQLException {

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -17,34 +18,48 @@ import org.jspecify.annotations.Nullable;
  * The fencing table on one connection. Every write and lock names a whole primary key, so it affects no other row.
  *
  * @param table goes into SQL as it is
+ * @param timeoutSeconds the limit for each statement
  */
-record JdbcRows(Connection connection, SqlDialect dialect, String table) implements FenceRows {
+record JdbcRows(Connection connection, SqlDialect dialect, String table, int timeoutSeconds) implements FenceRows {
 
     private static final String COLUMNS =
             "resource_id, scheduled_time, cluster_id, resource_kind, resource_name, token, incarnation";
 
     private static final String WHERE_RESOURCE = " WHERE resource_id = ? AND scheduled_time = 0";
 
+    /** The time for the server to report a timeout, before the connection is given up. */
+    private static final int CANCELLATION_SECONDS = 2;
+
+    /** Lowers PostgreSQL's idle timeout for the rest of the transaction, so that a vanished client does not keep the row locked. */
+    private static final String LIMIT_SILENCE =
+            """
+            , CASE WHEN current_setting('%1$s')::interval NOT BETWEEN '1ms' AND '%2$s' THEN set_config('%1$s', '%2$s', true) END\
+            """.formatted("idle_in_transaction_session_timeout", SqlDialect.SILENCE_SECONDS + "s");
+
     /** A scheduled time whose transaction has committed. */
     record TimeRow(long time, long token) {}
 
-    private interface Mapper<T> {
+    interface Mapper<T> {
         T map(ResultSet row) throws SQLException;
+    }
+
+    private interface Execution<T> {
+        T run(PreparedStatement statement) throws SQLException;
     }
 
     @Override
     public @Nullable Mark read(Resource resource) throws SQLException {
-        return read(resource, "");
+        return read(resource, "", "");
     }
 
     @Override
     public @Nullable Mark readAndLock(Resource resource) throws SQLException {
-        return read(resource, dialect.lockingRead);
+        return read(resource, dialect == SqlDialect.POSTGRESQL ? LIMIT_SILENCE : "", dialect.lockingRead);
     }
 
-    private @Nullable Mark read(Resource resource, String lock) throws SQLException {
+    private @Nullable Mark read(Resource resource, String columns, String lock) throws SQLException {
         List<Mark> marks = query(
-                "SELECT token, incarnation FROM " + table + WHERE_RESOURCE + lock,
+                "SELECT token, incarnation" + columns + " FROM " + table + WHERE_RESOURCE + lock,
                 row -> new Mark(row.getLong(1), row.getLong(2)),
                 resource.id());
         if (marks.size() > 1) {
@@ -52,6 +67,17 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table) impleme
                     "it has several rows for '" + resource + "', so its primary key is missing", "42000");
         }
         return marks.isEmpty() ? null : marks.get(0);
+    }
+
+    /**
+     * Returns false if a row is missing, or locked by another transaction. Servers without {@code SKIP LOCKED} wait instead, and so
+     * does H2, up to its lock timeout.
+     */
+    boolean isWritable(String id) throws SQLException {
+        String skip = dialect == SqlDialect.MYSQL ? "/*!80001 SKIP LOCKED */ /*M!100600 SKIP LOCKED */" : "SKIP LOCKED";
+        return dialect == SqlDialect.H2
+                || !query("SELECT token FROM " + table + WHERE_RESOURCE + " FOR UPDATE " + skip, row -> true, id)
+                        .isEmpty();
     }
 
     @Override
@@ -157,13 +183,17 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table) impleme
                         "SELECT COALESCE((SELECT nspname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
                                 + " WHERE pg_class.oid = to_regclass('" + table + "')), current_schema())";
                 };
-        String schema = new JdbcRows(other, dialect, table)
+        String schema = new JdbcRows(other, dialect, table, timeoutSeconds)
                 .query(sql, row -> Objects.requireNonNullElse(row.getString(1), ""))
                 .get(0);
         String quote = dialect == SqlDialect.MYSQL ? "`" : "\"";
         return schema.isEmpty()
                 ? this
-                : new JdbcRows(connection, dialect, quote + schema.replace(quote, quote + quote) + quote + "." + table);
+                : new JdbcRows(
+                        connection,
+                        dialect,
+                        quote + schema.replace(quote, quote + quote) + quote + "." + table,
+                        timeoutSeconds);
     }
 
     void create() throws SQLException {
@@ -197,9 +227,8 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table) impleme
         }
     }
 
-    private <T> List<T> query(String sql, Mapper<T> mapper, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(statement, parameters);
+    <T> List<T> query(String sql, Mapper<T> mapper, Object... parameters) throws SQLException {
+        return execute(sql, parameters, statement -> {
             try (ResultSet rows = statement.executeQuery()) {
                 List<T> result = new ArrayList<>();
                 while (rows.next()) {
@@ -207,19 +236,25 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table) impleme
                 }
                 return result;
             }
-        }
+        });
     }
 
-    private int update(String sql, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(statement, parameters);
-            return statement.executeUpdate();
-        }
+    int update(String sql, Object... parameters) throws SQLException {
+        return execute(sql, parameters, PreparedStatement::executeUpdate);
     }
 
-    private static void bind(PreparedStatement statement, Object... parameters) throws SQLException {
-        for (int i = 0; i < parameters.length; i++) {
-            statement.setObject(i + 1, parameters[i]);
+    /** H2 would keep a query timeout for the whole session, and limits its waits for locks by default. */
+    @SuppressWarnings("try")
+    private <T> T execute(String sql, Object[] parameters, Execution<T> execution) throws SQLException {
+        try (NetworkTimeout bound = NetworkTimeout.limit(connection, timeoutSeconds + CANCELLATION_SECONDS);
+                PreparedStatement statement = connection.prepareStatement(sql)) {
+            if (dialect != SqlDialect.H2) {
+                statement.setQueryTimeout(timeoutSeconds);
+            }
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            return execution.run(statement);
         }
     }
 }

@@ -3,13 +3,16 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.internal.jdbc.DirectSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
@@ -23,7 +26,7 @@ import org.springframework.jdbc.support.JdbcUtils;
  * Thread-safe.
  *
  * <p>They have the settings of the HikariCP, Tomcat JDBC or DBCP pool. Up to four are kept, and closed after 10 to 20
- * idle seconds. If all four stay busy for a second, as behind a paused former holder, each waiting thread opens another
+ * idle seconds. If all four stay busy for a second, each waiting thread opens another
  * one. A thread takes a second pooled connection instead if:
  *
  * <ul>
@@ -41,6 +44,7 @@ final class SideConnections {
     private static final int SIZE = 4;
     private static final int WAIT_SECONDS = 1;
     private static final int VALIDATION_SECONDS = 2;
+    private static final int CONNECT_SECONDS = 10;
     private static final int IDLE_SECONDS = 10;
 
     private final Semaphore permits = new Semaphore(SIZE, true);
@@ -84,16 +88,20 @@ final class SideConnections {
     }
 
     /**
-     * Returns null if no connection can be opened beside the pool. If all stay in use, their statements may be waiting for a paused
-     * holder, so the caller gets an extra one for this loan.
+     * Returns null if no connection can be opened beside the pool. If all stay in use, their statements may be waiting for a lock,
+     * so the caller gets an extra one for this loan.
+     *
+     * @throws SQLTimeoutException if the server neither accepts nor refuses the connection
      */
     @Nullable
-    Loan borrow(DataSource pool) {
+    Loan borrow(DataSource pool) throws SQLTimeoutException {
         boolean hasPermit = awaitPermit();
         Loan loan = null;
         try {
             Connection connection = takeOrOpen(pool);
             loan = connection == null ? null : new Loan(pool, connection, hasPermit);
+        } catch (TimeoutException late) {
+            throw new SQLTimeoutException("No connection within " + CONNECT_SECONDS + " s", "08001", late);
         } catch (SQLException | RuntimeException failure) {
             LOGGER.debug("Could not open a connection beside the pool", failure);
         } finally {
@@ -102,6 +110,18 @@ final class SideConnections {
             }
         }
         return loan;
+    }
+
+    /** A pooler has no server connection left if all belong to transactions that wait for a side connection. */
+    static SQLException withAdvice(SQLException timeout) {
+        return new SQLTimeoutException(
+                "Fencing has timed out on a connection beside the pool, which it uses because this thread may already hold one: "
+                        + timeout.getMessage()
+                        + ". Behind a pooler such as PgBouncer, allow more server connections than the pools of all replicas"
+                        + " have together, or call the fenced method outside transactions and open-in-view",
+                timeout.getSQLState(),
+                timeout.getErrorCode(),
+                timeout);
     }
 
     void close() {
@@ -118,7 +138,7 @@ final class SideConnections {
         }
     }
 
-    private @Nullable Connection takeOrOpen(DataSource pool) throws SQLException {
+    private @Nullable Connection takeOrOpen(DataSource pool) throws SQLException, TimeoutException {
         for (Idle candidate : List.copyOf(idle)) {
             if (Objects.equals(candidate.pool(), pool) && idle.remove(candidate)) {
                 if (candidate.connection().isValid(VALIDATION_SECONDS)) {
@@ -128,7 +148,34 @@ final class SideConnections {
             }
         }
         DirectSource source = DirectSource.of(pool);
-        return source == null ? null : source.connect();
+        return source == null ? null : open(source);
+    }
+
+    /** Uses a thread, because a driver may wait without a limit, and ignore interrupts. */
+    private static Connection open(DirectSource source) throws TimeoutException {
+        CompletableFuture<Connection> opened = new CompletableFuture<>();
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        Connection connection = source.connect();
+                        if (!opened.complete(connection)) {
+                            JdbcUtils.closeConnection(connection);
+                        }
+                    } catch (SQLException | RuntimeException failure) {
+                        opened.completeExceptionally(failure);
+                    }
+                },
+                "omnipaxos-side-connection");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return opened.orTimeout(CONNECT_SECONDS, TimeUnit.SECONDS).join();
+        } catch (CompletionException failure) {
+            if (failure.getCause() instanceof TimeoutException late) {
+                throw late;
+            }
+            throw failure;
+        }
     }
 
     /** Closes idle connections, the oldest first, for as long as they match. */

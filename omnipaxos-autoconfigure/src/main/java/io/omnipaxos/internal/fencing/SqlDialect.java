@@ -2,12 +2,15 @@ package io.omnipaxos.internal.fencing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.io.ClassPathResource;
 
 /** The databases whose transactions can be fenced. Others are refused, because safety depends on what a locking read sees. */
@@ -16,6 +19,11 @@ enum SqlDialect {
     H2(" FOR UPDATE"),
     POSTGRESQL(" FOR SHARE"),
     MYSQL(" LOCK IN SHARE MODE");
+
+    /** How long PostgreSQL waits for the commit of a transaction that has verified its marks. */
+    static final int SILENCE_SECONDS = 10;
+
+    static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private static final Set<String> MISSING_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
     private static final int MYSQL_DUPLICATE_KEY = 1062;
@@ -77,10 +85,17 @@ enum SqlDialect {
     /** Whether a statement lost against another one, as in a lock timeout or a deadlock on InnoDB's gap locks, and can be repeated. */
     static boolean isConflict(SQLException failure) {
         return state(failure).startsWith("40")
-                || state(failure).equals("55P03")
+                || state(failure).equals(LOCK_NOT_AVAILABLE)
                 || failure.getErrorCode() == MYSQL_LOCK_TIMEOUT
                 || failure.getErrorCode() == H2_LOCK_TIMEOUT
                 || failure.getErrorCode() == H2_CONCURRENT_UPDATE;
+    }
+
+    /** Whether the server was too slow for a statement, or did not respond at all. */
+    static boolean isTimeout(SQLException failure) {
+        return failure instanceof SQLTimeoutException
+                || state(failure).equals("57014")
+                || NestedExceptionUtils.getRootCause(failure) instanceof SocketTimeoutException;
     }
 
     private static String state(SQLException failure) {

@@ -34,6 +34,20 @@
  * and a delete. A job doubles the two queries, because it also checks a row of its own, and adds two queries, an insert
  * and a delete for each run.
  *
+ * <p>On MariaDB and MySQL, each transaction also takes and releases its {@linkplain io.omnipaxos.internal.fencing.SessionTags tags},
+ * in two statements that touch no table. On PostgreSQL, the idle timeout is part of the verification and costs nothing. Replacing a
+ * former holder's mark takes one more query, and for a job on MariaDB and MySQL two.
+ *
+ * <h2>Limits on waiting</h2>
+ *
+ * <p>A statement times out after 10 s, within the application's transaction after 30 s, and in a clean-up after 1 s. Its connection is
+ * given up 2 s later. A raise or sweep does not write a locked row: the sweep passes over it, and the raise
+ * {@linkplain io.omnipaxos.internal.fencing.LockedRows waits without a connection}.
+ *
+ * <p>A holder that falls silent between its verification and its commit keeps the row locked. PostgreSQL then ends the session after
+ * 10 s. On MariaDB and MySQL, the successor ends the sessions with a tag of the mark that it has to replace. Either is a rollback, so
+ * the rules of the protocol are not affected. Transactions of release 0.4.0 have neither the timeout nor tags.
+ *
  * <h2>Checks</h2>
  *
  * <p>An application with fenced methods checks the table and its primary key at startup, after Flyway and Liquibase.

@@ -47,22 +47,22 @@ import org.springframework.transaction.support.TransactionTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class FencedTransactionContract {
 
-    private static final int POOL_SIZE = 4;
+    static final int POOL_SIZE = 4;
 
-    private final FakeLeadership leadership = new FakeLeadership();
-    private final AtomicLong tokens = new AtomicLong();
-    private final AtomicReference<Runnable> afterVerification = new AtomicReference<>();
-    private final HikariDataSource pool = new HikariDataSource();
+    final FakeLeadership leadership = new FakeLeadership();
+    final AtomicLong tokens = new AtomicLong();
+    final AtomicReference<Runnable> afterVerification = new AtomicReference<>();
+    final HikariDataSource pool = new HikariDataSource();
     private final HikariDataSource observer = new HikariDataSource();
-    private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-    private final JdbcTemplate jdbc = new JdbcTemplate(pool);
+    final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    final JdbcTemplate jdbc = new JdbcTemplate(pool);
     final JdbcTemplate outside = new JdbcTemplate(observer);
-    private Work work;
+    Work work;
 
     abstract String url();
 
-    /** Counts the statements that wait for a row lock. */
-    abstract String blockedStatements();
+    /** Counts the raises that wait for a locked row. */
+    abstract long waitingRaises();
 
     @BeforeAll
     void start() {
@@ -176,8 +176,7 @@ abstract class FencedTransactionContract {
         afterVerification.set(() -> {
             elect();
             successor.set(elsewhere(() -> work.fenced(this::increment)));
-            await().pollInterval(Duration.ofMillis(20))
-                    .until(() -> outside.queryForObject(blockedStatements(), Integer.class) > 0);
+            await().pollInterval(Duration.ofMillis(20)).until(() -> waitingRaises() > 0);
         });
 
         work.fenced(this::increment);
@@ -373,7 +372,7 @@ abstract class FencedTransactionContract {
                 .containsOnly(tokens.get());
     }
 
-    private static void meet(CyclicBarrier barrier) {
+    static void meet(CyclicBarrier barrier) {
         try {
             barrier.await(20, TimeUnit.SECONDS);
         } catch (Exception failure) {
@@ -388,12 +387,12 @@ abstract class FencedTransactionContract {
                 .forEach(CompletableFuture::join);
     }
 
-    private static CompletableFuture<Void> elsewhere(Runnable task) {
+    static CompletableFuture<Void> elsewhere(Runnable task) {
         return CompletableFuture.runAsync(task, command -> new Thread(command).start())
                 .orTimeout(40, TimeUnit.SECONDS);
     }
 
-    private void elect() {
+    void elect() {
         leadership.lead(tokens.incrementAndGet());
     }
 
@@ -407,11 +406,11 @@ abstract class FencedTransactionContract {
         elsewhere(() -> work.readOnly(this::read)).join();
     }
 
-    private int read() {
+    int read() {
         return jdbc.queryForObject("select amount from counter where id = 1", Integer.class);
     }
 
-    private void increment() {
+    void increment() {
         increment(() -> {});
     }
 
@@ -421,11 +420,11 @@ abstract class FencedTransactionContract {
         jdbc.update("update counter set amount = ? where id = 1", amount + 1);
     }
 
-    private long amount() {
+    long amount() {
         return outside.queryForObject("select amount from counter", Long.class);
     }
 
-    private List<String> rows() {
+    List<String> rows() {
         return outside.query(
                 "select resource_kind, resource_name from omnipaxos_fence",
                 (row, number) -> row.getString(1) + " " + row.getString(2));
@@ -435,7 +434,7 @@ abstract class FencedTransactionContract {
         return template(propagation, Isolation.DEFAULT);
     }
 
-    private TransactionTemplate template(Propagation propagation, Isolation isolation) {
+    TransactionTemplate template(Propagation propagation, Isolation isolation) {
         TransactionTemplate template = new TransactionTemplate(context.getBean(JdbcTransactionManager.class));
         template.setPropagationBehavior(propagation.value());
         template.setIsolationLevel(isolation.value());

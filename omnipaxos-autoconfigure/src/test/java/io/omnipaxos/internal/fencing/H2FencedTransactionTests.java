@@ -8,7 +8,8 @@ class H2FencedTransactionTests extends FencedTransactionContract {
     }
 
     @Override
-    String blockedStatements() {
-        return "select count(*) from information_schema.sessions where blocker_id is not null";
+    long waitingRaises() {
+        return outside.queryForObject(
+                "select count(*) from information_schema.sessions where blocker_id is not null", Long.class);
     }
 }

@@ -1,0 +1,145 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.internal.fencing.FenceRows.Mark;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.Ordered;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Shows other connections to MariaDB or MySQL which marks a transaction verifies, so that they can end it. These servers have no
+ * timeout for a single transaction, and show the owner of a row lock only to privileged users.
+ *
+ * <p>A tag is a named lock, {@code omnipaxos:<incarnation>:<connection id>}, that the session holds until the transaction has
+ * completed. The server resolves it within the {@code KILL} statement, which therefore misses a session that has moved on. Failures
+ * are ignored, because safety does not depend on tags.
+ */
+final class SessionTags implements TransactionSynchronization {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+
+    /** The errors with which Galera refuses named locks. */
+    private static final Set<Integer> NOT_SUPPORTED = Set.of(1105, 1235);
+
+    private final AtomicBoolean isEnabled;
+    private final Set<Mark> marks = new HashSet<>();
+    private final List<String> names = new CopyOnWriteArrayList<>();
+    private @Nullable JdbcRows rows;
+    private @Nullable Connection physical;
+
+    /** @param isEnabled shared by the transactions of one manager */
+    SessionTags(AtomicBoolean isEnabled) {
+        this.isEnabled = isEnabled;
+    }
+
+    private static String prefix(Mark mark) {
+        return "omnipaxos:" + Long.toHexString(mark.incarnation()) + ":";
+    }
+
+    /** Takes the tags that the transaction does not have yet. */
+    void add(JdbcRows own, List<Mark> all) {
+        if (own.dialect() != SqlDialect.MYSQL
+                || !isEnabled.get()
+                || all.size() == marks.size()
+                || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            return;
+        }
+        List<Mark> added = all.stream().filter(mark -> !marks.contains(mark)).toList();
+        List<String> prefixes = added.stream().map(SessionTags::prefix).toList();
+        try {
+            physical = own.connection().unwrap(Connection.class);
+            rows = own;
+            TransactionSynchronizationManager.registerSynchronization(this);
+            long session = own.query(
+                            "SELECT CONNECTION_ID()" + ", GET_LOCK(CONCAT(?, CONNECTION_ID()), 0)".repeat(added.size()),
+                            row -> row.getLong(1),
+                            prefixes.toArray())
+                    .get(0);
+            marks.addAll(added);
+            prefixes.forEach(prefix -> names.add(prefix + session));
+        } catch (SQLException failure) {
+            if (NOT_SUPPORTED.contains(failure.getErrorCode())) {
+                isEnabled.set(false);
+            }
+            LOGGER.debug("Could not tag the session of a fenced transaction", failure);
+        }
+    }
+
+    /** Precedes the application's callbacks, which may take long. */
+    @Override
+    public int getOrder() {
+        return Ordered.HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCommit() {
+        release(true);
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        release(status == STATUS_COMMITTED);
+    }
+
+    private void release(boolean committed) {
+        if (rows == null || physical == null || names.isEmpty()) {
+            return;
+        }
+        Object[] held = names.toArray();
+        names.clear();
+        marks.clear();
+        try {
+            JdbcRows own = rows;
+            if (own.connection().isClosed()) {
+                // If a JPA provider returns its connection with each commit, tags would reach the next users.
+                if (committed && !physical.isClosed()) {
+                    isEnabled.set(false);
+                }
+                own = new JdbcRows(physical, own.dialect(), own.table(), own.timeoutSeconds());
+            }
+            own.update("DO " + String.join(", ", Collections.nCopies(held.length, "RELEASE_LOCK(?)")), held);
+        } catch (SQLException failure) {
+            LOGGER.debug("Could not release the tags of a fenced transaction", failure);
+        }
+    }
+
+    /** Ends the sessions whose transactions verify a mark, and returns whether there were any. */
+    static boolean endSessions(JdbcRows rows, Mark mark) {
+        if (rows.dialect() != SqlDialect.MYSQL) {
+            return false;
+        }
+        try {
+            List<Long> sessions = rows.query(
+                    "SELECT id FROM information_schema.processlist WHERE IS_USED_LOCK(CONCAT(?, id)) = id",
+                    row -> row.getLong(1),
+                    prefix(mark));
+            return sessions.stream()
+                            .filter(session -> kill(rows, prefix(mark) + session))
+                            .count()
+                    > 0;
+        } catch (SQLException failure) {
+            LOGGER.debug("Could not list the sessions of a former holder", failure);
+            return false;
+        }
+    }
+
+    private static boolean kill(JdbcRows rows, String name) {
+        try {
+            rows.update("KILL IS_USED_LOCK('" + name + "')");
+            return true;
+        } catch (SQLException failure) {
+            LOGGER.debug("Could not end the session with the lock {}", name, failure);
+            return false;
+        }
+    }
+}

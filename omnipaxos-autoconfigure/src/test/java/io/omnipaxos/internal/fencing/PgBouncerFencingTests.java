@@ -1,0 +1,56 @@
+package io.omnipaxos.internal.fencing;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.omnipaxos.fixtures.PgBouncer;
+import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.spring.FakeLeadership;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** PgBouncer in transaction mode, with one server connection. */
+@Tag("long")
+@Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+class PgBouncerFencingTests {
+
+    @RegisterExtension
+    static final PostgresServer SERVER = new PostgresServer();
+
+    private final HikariDataSource pool = new HikariDataSource();
+
+    @Test
+    void sideConnectionWithoutAServerConnectionFailsWithAdvice() {
+        run(context -> assertThatThrownBy(() -> new TransactionTemplate(
+                                context.getBean(PlatformTransactionManager.class))
+                        .executeWithoutResult(status -> {
+                            new JdbcTemplate(pool).execute("select 1");
+                            context.getBean(Work.class).exclusive("order", () -> {});
+                        }))
+                .hasMessageContainingAll("PgBouncer", "allow more server connections"));
+    }
+
+    private void run(ContextConsumer<AssertableApplicationContext> test) {
+        try (PgBouncer bouncer = new PgBouncer(SERVER, "default_pool_size = 1");
+                pool) {
+            assumeTrue(bouncer.isInstalled());
+            bouncer.create();
+            pool.setJdbcUrl(bouncer.url(bouncer.administrator()) + "&prepareThreshold=0");
+            pool.setMaximumPoolSize(2);
+            Applications.on(pool, new FakeLeadership().lead(1))
+                    .withPropertyValues("omnipaxos.fencing.initialize-schema=always")
+                    .withBean(FakeLocks.class)
+                    .withBean(Work.class)
+                    .run(test);
+        }
+    }
+}

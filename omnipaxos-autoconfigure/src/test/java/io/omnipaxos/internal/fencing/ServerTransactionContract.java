@@ -1,0 +1,193 @@
+package io.omnipaxos.internal.fencing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.leadership.WorkContext;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.util.ClassUtils;
+
+/** What a database server adds: a transaction there can outlive its holder. */
+abstract class ServerTransactionContract extends FencedTransactionContract {
+
+    @Override
+    long waitingRaises() {
+        return Thread.getAllStackTraces().values().stream()
+                .filter(stack ->
+                        Stream.of(stack).anyMatch(frame -> frame.getClassName().equals(LockedRows.class.getName())))
+                .count();
+    }
+
+    @Test
+    void successorResumesBehindAHolderThatFallsSilentBeforeItsCommit() {
+        afterVerification.set(() -> {
+            elect();
+            elsewhere(() -> work.fenced(this::increment)).join();
+        });
+
+        assertThatExceptionOfType(RuntimeException.class)
+                .isThrownBy(() -> work.fenced(() -> jdbc.update("update counter set amount = 100")));
+
+        assertThat(amount()).isOne();
+    }
+
+    @Test
+    void callersThatWaitForALockedRowLeaveThePoolToOthers() throws SQLException {
+        work.fenced(() -> {});
+        elect();
+        List<CompletableFuture<Void>> callers;
+        try (Connection other = lockingAllRows()) {
+            callers = IntStream.range(0, 2 * POOL_SIZE)
+                    .mapToObj(caller -> elsewhere(() -> work.fenced(() -> {})))
+                    .toList();
+            eventually().until(() -> waitingRaises() > POOL_SIZE);
+
+            work.unfenced(this::increment);
+
+            assertThat(callers).noneMatch(CompletableFuture::isDone);
+            other.rollback();
+        }
+        callers.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void transactionThatNoMarkIdentifiesIsNotEndedAndTheCallerLearnsTheFix() throws SQLException {
+        work.fenced(() -> {});
+        elect();
+        try (Connection other = lockingAllRows()) {
+            assertThatExceptionOfType(QueryTimeoutException.class)
+                    .isThrownBy(() -> inCallersTransaction(() -> work.fenced(this::increment)))
+                    .withMessageContainingAll("'leader'", "former holder", "end it with");
+
+            other.commit();
+        }
+    }
+
+    @Test
+    void sweepPassesOverALockedRow() throws SQLException {
+        FencingSettings settings = new FencingSettings(
+                () -> "app", false, FencingSettings.DEFAULT_TABLE, url -> false, () -> false, token -> true);
+        FencedDatabase earlier = new FencedDatabase(pool);
+        earlier.raise(lock(settings, "locked"), null);
+        try (Connection other = lockingAllRows()) {
+            earlier.raise(lock(settings, "left"), null);
+
+            new FencedDatabase(pool).raise(lock(settings, "new"), null);
+
+            other.commit();
+        }
+        assertThat(rows()).containsExactlyInAnyOrder("lock locked", "lock new");
+    }
+
+    @Test
+    void cleanUpGivesUpALockedRow() throws SQLException {
+        try (Connection other = DriverManager.getConnection(url())) {
+            other.setAutoCommit(false);
+
+            work.exclusive("order", () -> afterVerification.set(() -> shareAllRows(other)));
+
+            other.commit();
+        }
+        assertThat(rows()).containsExactly("lock order");
+    }
+
+    @Test
+    void connectionsKeepTheirNetworkTimeout() throws SQLException {
+        work.exclusive(
+                "order",
+                () -> afterVerification.set(
+                        () -> assertThat(jdbc.execute((Connection connection) -> connection.getNetworkTimeout()))
+                                .isZero()));
+    }
+
+    private static Grant lock(FencingSettings settings, String key) {
+        return new Grant(settings, Resource.of("app", Resource.Kind.LOCK, key), 1, () -> true, null);
+    }
+
+    /** Stands for a holder of an earlier release, which nothing ends. */
+    private Connection lockingAllRows() throws SQLException {
+        Connection other = DriverManager.getConnection(url());
+        other.setAutoCommit(false);
+        other.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        shareAllRows(other);
+        return other;
+    }
+
+    private static void shareAllRows(Connection connection) {
+        try {
+            connection
+                    .createStatement()
+                    .execute("select * from omnipaxos_fence" + SqlDialect.of(connection).lockingRead);
+        } catch (SQLException failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    void inCallersTransaction(Runnable body) {
+        template(Propagation.REQUIRED, Isolation.READ_COMMITTED).executeWithoutResult(status -> body.run());
+    }
+
+    /** Runs the body in the own transaction of a keyed job, under the current token. */
+    void job(String name, AtomicBoolean stopped, Runnable body) {
+        RunProgress progress = new RunProgress(WorkContext.current());
+        try {
+            context.getBean(Fencing.class)
+                    .ofHandler(name, Runnable.class, ClassUtils.getMethod(Runnable.class, "run"), true, true)
+                    .proceed(
+                            "key",
+                            leadership,
+                            tokens.get(),
+                            new Run(name, stopped, progress),
+                            () -> progress.enter(() -> {
+                                body.run();
+                                return null;
+                            }));
+        } catch (RuntimeException | Error failure) {
+            throw failure;
+        } catch (Throwable failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    static ConditionFactory eventually() {
+        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(20));
+    }
+
+    private record Run(String jobName, AtomicBoolean stopped, RunProgress progress) implements JobRun {
+
+        @Override
+        public long scheduledAt() {
+            return 1000;
+        }
+
+        @Override
+        public boolean isRecorded() {
+            return true;
+        }
+
+        @Override
+        public boolean isOnRecord(long time) {
+            return true;
+        }
+
+        @Override
+        public boolean isStopped() {
+            return stopped.get();
+        }
+    }
+}
