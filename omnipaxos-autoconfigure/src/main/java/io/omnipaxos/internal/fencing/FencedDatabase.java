@@ -186,6 +186,10 @@ final class FencedDatabase {
         return execute(grant.settings, null, rows -> StoredTimes.lookUp(rows, grant, run));
     }
 
+    RowAddresses addresses(FencingSettings settings, List<Resource> resources) throws SQLException {
+        return execute(settings, null, rows -> RowAddresses.of(rows, resources));
+    }
+
     /** Deletes the times of a job that can no longer be repeated. A failure leaves them to the next run. */
     void deleteOldTimes(Grant grant, JobRun run) {
         cleanUp(grant, rows -> {

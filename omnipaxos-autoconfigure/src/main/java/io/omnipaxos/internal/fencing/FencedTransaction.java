@@ -28,6 +28,7 @@ final class FencedTransaction {
     private @Nullable ConnectionHolder holder;
     private @Nullable OwnTransaction own;
     private @Nullable SessionTags tags;
+    private RowAddresses addresses = RowAddresses.NONE;
     private OpenTransactions.@Nullable Entry abortable;
     private boolean isCommitting;
 
@@ -214,6 +215,14 @@ final class FencedTransaction {
         try {
             own = new OwnTransaction(
                     grant, run, run.isRecorded() ? database().lookUpTime(grant, run) : StoredTimes.Lookup.NEW);
+            if (run.isRecorded()) {
+                addresses = database()
+                        .addresses(
+                                grant.settings,
+                                fences.stream()
+                                        .map(fence -> fence.grant().resource)
+                                        .toList());
+            }
         } catch (SQLException failure) {
             throw translate(failure);
         }
@@ -287,6 +296,10 @@ final class FencedTransaction {
         Grant grant = fence.grant();
         try {
             JdbcRows rows = rows(grant);
+            addresses = addresses.neededBy(rows.connection());
+            if (addresses.verify(rows, grant.resource, fence.mark())) {
+                return;
+            }
             // PostgreSQL refuses locks in a read-only transaction, and also writes. The others may allow both.
             if (!execution.isReadOnly() || rows.dialect() != SqlDialect.POSTGRESQL) {
                 FenceProtocol.verify(rows, grant.resource, fence.mark());

@@ -49,19 +49,26 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
 
     @Override
     public @Nullable Mark read(Resource resource) throws SQLException {
-        return read(resource, "", "");
+        return single(resource, marks("", WHERE_RESOURCE, resource.id()));
     }
 
     @Override
     public @Nullable Mark readAndLock(Resource resource) throws SQLException {
-        return read(resource, dialect == SqlDialect.POSTGRESQL ? LIMIT_SILENCE : "", dialect.lockingRead);
+        return single(resource, readAndLock(WHERE_RESOURCE, resource.id()));
     }
 
-    private @Nullable Mark read(Resource resource, String columns, String lock) throws SQLException {
-        List<Mark> marks = query(
-                "SELECT token, incarnation" + columns + " FROM " + table + WHERE_RESOURCE + lock,
+    List<Mark> readAndLock(String where, Object... parameters) throws SQLException {
+        return marks(dialect == SqlDialect.POSTGRESQL ? LIMIT_SILENCE : "", where + dialect.lockingRead, parameters);
+    }
+
+    private List<Mark> marks(String columns, String where, Object... parameters) throws SQLException {
+        return query(
+                "SELECT token, incarnation" + columns + " FROM " + table + where,
                 row -> new Mark(row.getLong(1), row.getLong(2)),
-                resource.id());
+                parameters);
+    }
+
+    private static @Nullable Mark single(Resource resource, List<Mark> marks) throws SQLException {
         if (marks.size() > 1) {
             throw new SQLException(
                     "it has several rows for '" + resource + "', so its primary key is missing", "42000");

@@ -32,7 +32,8 @@
  *
  * <p>Each transaction takes one query before it and one within it. A new leader adds an update, and each lock an insert
  * and a delete. A job doubles the two queries, because it also checks a row of its own, and adds two queries, an insert
- * and a delete for each run.
+ * and a delete for each run. On PostgreSQL, a run has two more queries for
+ * {@linkplain io.omnipaxos.internal.fencing.RowAddresses serializable transactions}, and five more statements if it is one.
  *
  * <p>On MariaDB and MySQL, each transaction also takes and releases its {@linkplain io.omnipaxos.internal.fencing.SessionTags tags},
  * in two statements that touch no table. On PostgreSQL, the idle timeout is part of the verification and costs nothing. Replacing a

@@ -1,9 +1,13 @@
 package io.omnipaxos.internal.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.spring.StaleTokenException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +21,50 @@ class PostgresFencedTransactionTests extends ServerTransactionContract {
     @Override
     String url() {
         return SERVER.url(SERVER.administrator());
+    }
+
+    /** An analyzed table of this size is scanned. Both jobs have also verified their marks before either commits. */
+    @Test
+    void serializableJobsWithoutCommonDataBothCommit() {
+        job("earlier", new AtomicBoolean(), () -> {});
+        outside.execute("analyze omnipaxos_fence");
+        Runnable serializable = () -> jdbc.execute("set transaction isolation level serializable");
+
+        job("outer", new AtomicBoolean(), () -> {
+            serializable.run();
+            afterVerification.set(() -> elsewhere(() -> job("inner", new AtomicBoolean(), serializable))
+                    .join());
+        });
+
+        assertThat(outside.queryForObject("select count(*) from omnipaxos_fence where scheduled_time > 0", Long.class))
+                .isEqualTo(3);
+    }
+
+    @Test
+    void serializableJobSurvivesARewriteOfTheTable() {
+        job("earlier", new AtomicBoolean(), () -> {});
+
+        job("bill", new AtomicBoolean(), () -> {
+            outside.update("delete from omnipaxos_fence where resource_name like '%earlier%'");
+            outside.execute("vacuum full omnipaxos_fence");
+            jdbc.execute("set transaction isolation level serializable");
+            increment();
+        });
+
+        assertThat(amount()).isOne();
+    }
+
+    @Test
+    void serializableJobOfAFormerHolderIsRefused() {
+        assertThatExceptionOfType(StaleTokenException.class)
+                .isThrownBy(() -> job("bill", new AtomicBoolean(), () -> {
+                    jdbc.execute("set transaction isolation level serializable");
+                    elect();
+                    elsewhere(() -> job("bill", new AtomicBoolean(), () -> {})).join();
+                    increment();
+                }));
+
+        assertThat(amount()).isZero();
     }
 
     @ParameterizedTest

@@ -1,0 +1,63 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.internal.fencing.FenceRows.Mark;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The physical addresses of rows on PostgreSQL, for a serializable transaction that stores a time. A search by key would put a
+ * predicate lock on the table or on a page of its index. The time of any other job would conflict with that lock, and one of two
+ * unrelated jobs would fail. A read by address locks only its row, which no fenced transaction of the holder writes.
+ */
+record RowAddresses(Map<String, String> byId) {
+
+    static final RowAddresses NONE = new RowAddresses(Map.of());
+
+    /** Must run outside the transaction. */
+    static RowAddresses of(JdbcRows rows, List<Resource> resources) throws SQLException {
+        if (rows.dialect() != SqlDialect.POSTGRESQL) {
+            return NONE;
+        }
+        Map<String, String> byId = new HashMap<>();
+        try {
+            rows.query(
+                            "SELECT resource_id, ctid FROM " + rows.table()
+                                    + " WHERE scheduled_time = 0 AND resource_id IN ("
+                                    + String.join(", ", Collections.nCopies(resources.size(), "?")) + ")",
+                            row -> Map.entry(row.getString(1), row.getString(2)),
+                            resources.stream().map(Resource::id).toArray())
+                    .forEach(row -> byId.put(row.getKey(), row.getValue()));
+        } catch (SQLException failure) {
+            // Views, and other products with PostgreSQL's protocol, have no addresses.
+            if (!String.valueOf(failure.getSQLState()).matches("42...|0A000")) {
+                throw failure;
+            }
+        }
+        return new RowAddresses(byId);
+    }
+
+    /** Returns the addresses if the transaction on this connection needs them. */
+    RowAddresses neededBy(Connection connection) throws SQLException {
+        return !byId.isEmpty() && connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE
+                ? this
+                : NONE;
+    }
+
+    /** Verifies a mark as {@link FenceProtocol#verify} does. Returns false if it is not at its address, as after {@code VACUUM FULL}. */
+    boolean verify(JdbcRows rows, Resource resource, Mark mark) throws SQLException {
+        String address = byId.get(resource.id());
+        if (address == null) {
+            return false;
+        }
+        // The planner would scan a small table. The concatenation keeps it from using the index.
+        rows.update("SET LOCAL enable_seqscan = off");
+        List<Mark> found =
+                rows.readAndLock(" WHERE ctid = CAST(? AS tid) AND resource_id || '' = ?", address, resource.id());
+        rows.update("SET LOCAL enable_seqscan TO DEFAULT");
+        return found.contains(mark);
+    }
+}
