@@ -67,7 +67,7 @@ final class FencedCall {
                 grant.run.progress().disrupted(failure);
             }
             end(false);
-            throw failure;
+            throw grant.explain(failure);
         }
         if (result instanceof CompletionStage<?> stage) {
             stage.whenComplete((value, failure) -> end(failure == null));

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.fencing.JdbcRows.TimeRow;
 import io.omnipaxos.internal.fencing.NonBlockingRows.LockedException;
+import io.omnipaxos.internal.jdbc.Aborts;
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.spring.StartupFault;
 import java.security.SecureRandom;
@@ -44,6 +45,7 @@ final class FencedDatabase {
     private static final int IN_TRANSACTION_SECONDS = 30;
 
     private final DataSource dataSource;
+    private final OpenTransactions openTransactions = new OpenTransactions();
     private final LockedRows lockedRows = new LockedRows();
     private final AtomicBoolean tagsSessions = new AtomicBoolean(true);
     private final SideConnections sideConnections = new SideConnections();
@@ -95,7 +97,24 @@ final class FencedDatabase {
         return new SessionTags(tagsSessions);
     }
 
+    /** Returns the entry through which the transaction on a connection is aborted. */
+    OpenTransactions.Entry abortable(Connection connection, SessionTags tags, FencingSettings settings) {
+        return openTransactions.entry(() -> {
+            String tag = tags.anyName();
+            Aborts.abort(connection);
+            if (tag != null) {
+                try {
+                    // Callers that wait for this transaction may have exhausted the pool.
+                    execute(settings, null, true, STATEMENT_SECONDS, rows -> SessionTags.endSession(rows, tag));
+                } catch (SQLException failure) {
+                    throw translate(failure);
+                }
+            }
+        });
+    }
+
     void close() {
+        openTransactions.close();
         sideConnections.close();
     }
 
@@ -222,7 +241,7 @@ final class FencedDatabase {
 
     private void cleanUp(Grant grant, Statements<Boolean> deletions) {
         try {
-            execute(grant.settings, null, CLEAN_UP_SECONDS, deletions);
+            execute(grant.settings, null, mayHoldConnection(), CLEAN_UP_SECONDS, deletions);
         } catch (SQLException | RuntimeException failure) {
             LOGGER.debug("Fencing rows of '{}' will be deleted later", grant.resource, failure);
         }
@@ -236,13 +255,17 @@ final class FencedDatabase {
 
     private <T> T execute(FencingSettings settings, @Nullable Connection busy, Statements<T> statements)
             throws SQLException {
-        return execute(settings, busy, STATEMENT_SECONDS, statements);
+        return execute(settings, busy, mayHoldConnection(), STATEMENT_SECONDS, statements);
     }
 
     /** Threads that each hold a pooled connection and wait for another would deadlock, so they use one beside the pool. */
-    private <T> T execute(FencingSettings settings, @Nullable Connection busy, int seconds, Statements<T> statements)
+    private <T> T execute(
+            FencingSettings settings,
+            @Nullable Connection busy,
+            boolean mayHoldConnection,
+            int seconds,
+            Statements<T> statements)
             throws SQLException {
-        boolean mayHoldConnection = mayHoldConnection();
         DataSource pool = mayHoldConnection ? Pools.find(dataSource) : null;
         // Only a running transaction shows which database and schema an unknown proxy selects.
         if (pool != null && (busy != null || Pools.leadsTo(dataSource, pool))) {

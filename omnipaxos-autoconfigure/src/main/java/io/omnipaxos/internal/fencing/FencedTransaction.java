@@ -24,6 +24,7 @@ final class FencedTransaction {
     private final ManagerListener manager;
     private final TransactionExecution execution;
     private final List<Fence> fences = new ArrayList<>();
+    private final Completion completion = new Completion();
 
     private @Nullable ConnectionHolder holder;
     private @Nullable OwnTransaction own;
@@ -96,7 +97,7 @@ final class FencedTransaction {
                 && TransactionSynchronizationManager.getResource(database.dataSource())
                         instanceof ConnectionHolder bound) {
             holder = bound;
-            allowAbort();
+            allowAbort(fences.stream().map(Fence::grant).toList(), false);
             tagUnlessLazy();
         }
     }
@@ -108,42 +109,48 @@ final class FencedTransaction {
         }
     }
 
-    private void tag() {
+    private SessionTags tags() {
         if (tags == null) {
             tags = database().newTags();
         }
+        return tags;
+    }
+
+    private void tag() {
         try {
-            tags.add(
-                    rows(fences.get(0).grant()),
-                    fences.stream().map(Fence::mark).toList());
+            tags().add(
+                            rows(fences.get(0).grant()),
+                            fences.stream().map(Fence::mark).toList());
         } catch (SQLException closed) {
             // The next statement reports it.
         }
     }
 
-    /** Lets a job abort this transaction until its completion begins. Spring skips the listeners if a callback fails the commit. */
-    private void allowAbort() {
-        OpenTransactions ofRun = fences.stream()
-                .map(fence -> fence.grant().run)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .map(JobRun::openTransactions)
-                .orElse(null);
-        if (ofRun == null || !TransactionSynchronizationManager.isSynchronizationActive()) {
+    /** Lets the end of a grant abort this transaction until its completion begins. Spring skips the listeners if a callback fails the commit. */
+    private void allowAbort(List<Grant> grants, boolean isJoined) {
+        if (grants.isEmpty() || !TransactionSynchronizationManager.isSynchronizationActive()) {
             return;
         }
-        abortable = ofRun.add(connection());
-        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-            @Override
-            public void beforeCompletion() {
-                forbidAbort();
-            }
+        if (abortable == null) {
+            abortable = database().abortable(connection(), tags(), grants.get(0).settings);
+        }
+        TransactionSynchronizationManager.registerSynchronization(completion);
+        for (Grant grant : grants) {
+            abortable.watch(grant, isJoined);
+        }
+    }
 
-            @Override
-            public void afterCompletion(int status) {
-                forbidAbort();
-            }
-        });
+    private final class Completion implements TransactionSynchronization {
+
+        @Override
+        public void beforeCompletion() {
+            forbidAbort();
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            forbidAbort();
+        }
     }
 
     private void forbidAbort() {
@@ -174,6 +181,7 @@ final class FencedTransaction {
         }
         add(grant, connection);
         grant.joined.add(this);
+        allowAbort(verifies(grant) ? List.of(grant) : List.of(), true);
         tagUnlessLazy();
     }
 
@@ -273,7 +281,11 @@ final class FencedTransaction {
             if (!execution.isReadOnly() && manager.defersWrites() && execution instanceof TransactionStatus status) {
                 // So that no application code and no wait for another lock lies between the verification and the
                 // commit.
-                status.flush();
+                flush(status);
+            }
+            StaleGrantException refusal = abortable == null ? null : abortable.refusal();
+            if (refusal != null) {
+                throw fences.get(0).grant().refuse(refusal);
             }
             fences.sort(Comparator.comparing(Fence::grant, Grant.ORDER));
             tag();
@@ -290,6 +302,18 @@ final class FencedTransaction {
             throw translate(failure);
         }
         isCommitting = true;
+    }
+
+    /** These statements are the application's, and may wait for its locks. */
+    private void flush(TransactionStatus status) {
+        if (abortable != null) {
+            abortable.resume();
+        }
+        try {
+            status.flush();
+        } finally {
+            forbidAbort();
+        }
     }
 
     private void verify(Fence fence) {
@@ -343,8 +367,12 @@ final class FencedTransaction {
 
     /** Tells the run what became of this transaction, because the application may catch the exception. */
     void ended(boolean committed, @Nullable Throwable failure, boolean isOfRollback) {
+        forbidAbort();
         if (own != null) {
             own.ended(committed, isCommitting);
+        }
+        if (failure != null && isOfRollback && !isCommitting) {
+            fences.forEach(fence -> fence.grant().noteFailedRollback(failure));
         }
         // A rollback fails only if the connection is lost.
         if (failure != null && (isOfRollback || Disruptions.isConnectionFailure(failure))) {

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
+import io.omnipaxos.spring.LockLostException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +35,7 @@ final class Grant {
     private final BooleanSupplier held;
     private volatile boolean released;
     private volatile boolean hasTransactions;
+    private final Set<Throwable> failedRollbacks = ConcurrentHashMap.newKeySet();
 
     Grant(FencingSettings settings, Resource resource, long token, BooleanSupplier held, @Nullable JobRun run) {
         this.settings = settings;
@@ -106,6 +108,28 @@ final class Grant {
         if (run != null && run.isStopped()) {
             throw StaleGrantException.stopped(job(run), token);
         }
+    }
+
+    /** The connection of a transaction was lost before its commit, so the manager's exception hides that of the method. */
+    void noteFailedRollback(Throwable failure) {
+        if (!isHeld() || (run != null && run.isStopped())) {
+            failedRollbacks.add(failure);
+        }
+    }
+
+    /** Returns what to throw for a failure of the call. A transaction that was aborted with its grant is reported as refused. */
+    Throwable explain(Throwable failure) {
+        if (!failedRollbacks.contains(failure)) {
+            return failure;
+        }
+        if (run != null && run.isStopped()) {
+            return StaleGrantException.stopped(job(run), token).initCause(failure);
+        }
+        if (resource.kind() == Resource.Kind.LOCK) {
+            String message = "Lock '" + resource.name() + "' was lost, so its transaction was rolled back";
+            return new LockLostException(resource.name(), message).initCause(failure);
+        }
+        return StaleGrantException.ended(resource, token).initCause(failure);
     }
 
     /** Tells the job's run that a transaction was refused, and returns the exception to throw. */

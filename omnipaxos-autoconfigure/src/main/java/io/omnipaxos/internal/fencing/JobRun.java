@@ -1,7 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.outcome.RunProgress;
-import org.jspecify.annotations.Nullable;
 
 /** A run of a scheduled job, whose own transaction commits once for its time. */
 public interface JobRun {
@@ -17,7 +16,7 @@ public interface JobRun {
     /** Whether the job's record still mentions a time, which may therefore be repeated. */
     boolean isOnRecord(long time);
 
-    /** Whether the run has timed out or was cancelled. Its transactions then neither begin nor commit. */
+    /** Whether the run has timed out or was cancelled. Its transactions then neither begin nor commit, and are aborted. */
     default boolean isStopped() {
         return false;
     }
@@ -38,11 +37,6 @@ public interface JobRun {
     /** Whether another call of the same run may store the time at the same moment. */
     default boolean sharesTime() {
         return false;
-    }
-
-    /** Returns where its transactions register, or null if they are never aborted. */
-    default @Nullable OpenTransactions openTransactions() {
-        return null;
     }
 
     RunProgress progress();

@@ -1,69 +1,207 @@
 package io.omnipaxos.internal.fencing;
 
-import java.sql.Connection;
-import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The fenced transactions of a job's call that have not begun to commit or roll back. Thread-safe. */
-public final class OpenTransactions {
+/**
+ * Aborts the fenced transactions of one database whose grant has ended, so that they keep no locks on the server. A lease ends
+ * without an event, so a thread checks the grants for as long as transactions are open. Thread-safe.
+ */
+final class OpenTransactions {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
 
-    private final String job;
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+
+    /** A transaction of a stopped run or a lost lock cannot commit. It has this long to roll back and keep its connection. */
+    private static final Duration TIME_TO_ROLL_BACK = Duration.ofSeconds(1);
+
+    /** A transaction of a former leader can still commit until a successor has begun one. */
+    private static final Duration TIME_TO_COMMIT = Duration.ofSeconds(10);
+
+    private static final int CLOSE_SECONDS = 3;
+
+    private final Executor watcher;
+    private final Executor aborts;
     private final Set<Entry> open = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isWatching = new AtomicBoolean();
 
-    public OpenTransactions(String job) {
-        this.job = job;
+    /** Each abort has a thread of its own, because a driver may block. */
+    OpenTransactions() {
+        this(threads("omnipaxos-transaction-watch"), threads("omnipaxos-transaction-abort"));
     }
 
-    /** The caller must release the entry before the connection can return to its pool. */
-    Entry add(Connection connection) {
-        Entry entry = new Entry(connection);
-        open.add(entry);
-        return entry;
+    OpenTransactions(Executor watcher, Executor aborts) {
+        this.watcher = watcher;
+        this.aborts = aborts;
     }
 
-    /** Aborts their connections, so that the database releases their locks. Uses new threads, because a driver may block. */
-    public void abort() {
+    private static Executor threads(String name) {
+        return task -> {
+            Thread thread = new Thread(null, task, name, 0, false);
+            thread.setDaemon(true);
+            thread.start();
+        };
+    }
+
+    /** @param abort ends the transaction on the server, and is never called after a release of the entry has returned */
+    Entry entry(Runnable abort) {
+        return new Entry(abort);
+    }
+
+    /** A pool that closes its connections would leave their statements running on the server. */
+    void close() {
+        CompletableFuture<?>[] aborted =
+                open.stream().map(entry -> entry.check(System.nanoTime(), true)).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(aborted)
+                .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+
+    void check(long nowNanos) {
         for (Entry entry : open) {
-            if (entry.abortRequested.compareAndSet(false, true)) {
-                Thread thread = new Thread(entry::abort, "omnipaxos-job-abort");
-                thread.setDaemon(true);
-                thread.start();
-            }
+            CompletableFuture<?> unused = entry.check(nowNanos, false);
         }
     }
 
-    /** A release waits for an abort in progress, so an abort never reaches the next user of the connection. */
+    private void startWatching() {
+        if (!open.isEmpty() && !isWatching.get() && isWatching.compareAndSet(false, true)) {
+            watcher.execute(this::watch);
+        }
+    }
+
+    private void watch() {
+        try {
+            do {
+                LockSupport.parkNanos(INTERVAL.toNanos());
+                check(System.nanoTime());
+            } while (!open.isEmpty());
+        } finally {
+            isWatching.set(false);
+            startWatching();
+        }
+    }
+
+    /** One grant of a transaction. */
+    private static final class Watch {
+
+        private final Grant grant;
+        private final boolean isJoined;
+        private volatile @Nullable Long endedAtNanos;
+
+        Watch(Grant grant, boolean isJoined) {
+            this.grant = grant;
+            this.isJoined = isJoined;
+        }
+
+        /** Returns null unless the grant has ended, and its transaction has had time to complete. */
+        @Nullable
+        StaleGrantException check(long nowNanos, boolean atOnce) {
+            JobRun stopped = grant.run != null && grant.run.isStopped() ? grant.run : null;
+            if (stopped == null && !isLost()) {
+                endedAtNanos = null;
+                return null;
+            }
+            Long since = endedAtNanos;
+            if (since == null) {
+                since = nowNanos;
+                endedAtNanos = since;
+            }
+            boolean canCommit = stopped == null && grant.resource.kind() != Resource.Kind.LOCK;
+            if (!atOnce && nowNanos - since < (canCommit ? TIME_TO_COMMIT : TIME_TO_ROLL_BACK).toNanos()) {
+                return null;
+            }
+            return stopped != null
+                    ? StaleGrantException.stopped(grant.job(stopped), grant.token)
+                    : StaleGrantException.ended(grant.resource, grant.token);
+        }
+
+        /** The end of a lock's call is no loss. A caller's transaction keeps the lock after that, which only the log shows. */
+        private boolean isLost() {
+            return !grant.isHeld()
+                    && (!grant.isReleased()
+                            || (isJoined && grant.settings.hasEnded().test(grant.token)));
+        }
+    }
+
+    /** One transaction. A release waits for an abort in progress, so an abort never reaches the next user of the connection. */
     final class Entry {
 
-        private final Connection connection;
-        private final AtomicBoolean abortRequested = new AtomicBoolean();
+        private final Runnable abort;
+        private final Queue<Watch> watches = new ConcurrentLinkedQueue<>();
+        private final AtomicBoolean isAborting = new AtomicBoolean();
+        private volatile @Nullable StaleGrantException refusal;
 
-        private Entry(Connection connection) {
-            this.connection = connection;
+        private Entry(Runnable abort) {
+            this.abort = abort;
+        }
+
+        /** The caller must release the entry before the commit or rollback. */
+        void watch(Grant grant, boolean isJoined) {
+            watches.add(new Watch(grant, isJoined));
+            resume();
+        }
+
+        /** Watches the grants again after a release. */
+        void resume() {
+            if (refusal == null) {
+                open.add(this);
+                startWatching();
+            }
         }
 
         synchronized void release() {
             open.remove(this);
         }
 
-        private synchronized void abort() {
+        /** Returns why the transaction was aborted, or null if it was not. */
+        @Nullable
+        StaleGrantException refusal() {
+            return refusal;
+        }
+
+        private CompletableFuture<?> check(long nowNanos, boolean atOnce) {
+            for (Watch watch : watches) {
+                try {
+                    StaleGrantException ended = watch.check(nowNanos, atOnce);
+                    if (ended != null && isAborting.compareAndSet(false, true)) {
+                        return CompletableFuture.runAsync(() -> abort(watch.grant, ended), aborts);
+                    }
+                } catch (RuntimeException failure) {
+                    LOGGER.debug("Could not check the grant of '{}'", watch.grant.resource, failure);
+                }
+            }
+            return CompletableFuture.completedFuture(true);
+        }
+
+        private synchronized void abort(Grant grant, StaleGrantException reason) {
             if (!open.remove(this)) {
+                isAborting.set(false);
                 return;
             }
+            refusal = reason;
+            LOGGER.warn(
+                    "Aborted the connection of a transaction of '{}' with token {}, because {}",
+                    grant.run == null ? grant.resource : grant.job(grant.run),
+                    grant.token,
+                    grant.run != null && grant.run.isStopped()
+                            ? "its run was stopped"
+                            : "its leadership or lock has ended");
             try {
-                connection.abort(Runnable::run);
-                LOGGER.warn("Aborted the connection of a transaction that a run of the job {} has left open", job);
-            } catch (SQLException | RuntimeException failure) {
-                LOGGER.warn(
-                        "Could not abort an open transaction of the job {}. Its locks may block later runs",
-                        job,
-                        failure);
+                abort.run();
+            } catch (RuntimeException failure) {
+                LOGGER.warn("The aborted transaction of '{}' may keep its locks", grant.resource, failure);
             }
         }
     }

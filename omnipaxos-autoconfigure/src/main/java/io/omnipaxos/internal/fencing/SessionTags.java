@@ -113,6 +113,17 @@ final class SessionTags implements TransactionSynchronization {
         }
     }
 
+    /** Returns the name of a tag that the session holds, or null. Any thread may ask. */
+    @Nullable
+    String anyName() {
+        return names.stream().findFirst().orElse(null);
+    }
+
+    /** Ends the session with a tag, and returns whether there was one. */
+    static boolean endSession(JdbcRows rows, String name) throws SQLException {
+        return rows.query("SELECT IS_USED_LOCK(?)", row -> row.getLong(1), name).get(0) != 0 && kill(rows, name);
+    }
+
     /** Ends the sessions whose transactions verify a mark, and returns whether there were any. */
     static boolean endSessions(JdbcRows rows, Mark mark) {
         if (rows.dialect() != SqlDialect.MYSQL) {

@@ -49,6 +49,11 @@
  * 10 s. On MariaDB and MySQL, the successor ends the sessions with a tag of the mark that it has to replace. Either is a rollback, so
  * the rules of the protocol are not affected. Transactions of release 0.4.0 have neither the timeout nor tags.
  *
+ * <h2>The end of a grant</h2>
+ *
+ * <p>{@link io.omnipaxos.internal.fencing.OpenTransactions} aborts the transactions of a grant that has ended. It costs a transaction no
+ * statement.
+ *
  * <h2>Checks</h2>
  *
  * <p>An application with fenced methods checks the table and its primary key at startup, after Flyway and Liquibase.

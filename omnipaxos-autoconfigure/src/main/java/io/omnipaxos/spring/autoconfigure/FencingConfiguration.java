@@ -127,6 +127,11 @@ class FencingConfiguration {
                     "com.zaxxer.hikari.util.Credentials")) {
                 hints.reflection().registerTypeIfPresent(classLoader, type, MemberCategory.INVOKE_PUBLIC_METHODS);
             }
+            for (String type : List.of("BaseConnection", "QueryExecutor")) {
+                hints.reflection()
+                        .registerTypeIfPresent(
+                                classLoader, "org.postgresql.core." + type, MemberCategory.INVOKE_PUBLIC_METHODS);
+            }
             for (String manager : List.of(
                     "jpa.JpaTransactionManager",
                     "jpa.hibernate.HibernateTransactionManager",

@@ -48,9 +48,6 @@ final class JobTimeouts {
     void check(JobRecord record) {
         Map.copyOf(stopping).forEach(this::follow);
         outliving.keySet().retainAll(runs.active());
-        if (runs.active().stream().anyMatch(run -> tenure.admits(run.id().token()))) {
-            runs.abandoned().forEach(Run::abortTransactions);
-        }
         for (Run run : runs.active()) {
             if (stopping.containsKey(run)) {
                 continue;

@@ -179,15 +179,7 @@ final class Run {
         outlived = true;
         releaseHandovers();
         closeAdmission();
-        if (interrupted) {
-            abortTransactions();
-        }
         listener.accept(this);
-    }
-
-    /** Releases the database locks of its open fenced transactions. Does not block. */
-    void abortTransactions() {
-        calls.forEach(call -> call.openTransactions().abort());
     }
 
     /** No handover waits for the run's work any longer. */
@@ -209,16 +201,11 @@ final class Run {
 
     private void change(Runnable change) {
         boolean changed;
-        boolean givenUp;
         synchronized (this) {
             State before = state;
             change.run();
             state = next();
             changed = state != before || state == State.ABANDONED;
-            givenUp = stopReason != null && state.isOver();
-        }
-        if (givenUp) {
-            abortTransactions();
         }
         if (changed) {
             listener.accept(this);

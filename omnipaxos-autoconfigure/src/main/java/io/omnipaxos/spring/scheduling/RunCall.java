@@ -1,7 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.fencing.JobRun;
-import io.omnipaxos.internal.fencing.OpenTransactions;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -45,7 +44,6 @@ final class RunCall implements CallObserver, JobRun {
     private final List<RunCall> callsOfRun;
     private final Runnable listener;
     private final RunProgress progress;
-    private final OpenTransactions openTransactions;
     private final CompletableFuture<RuntimeException> cancellation = new CompletableFuture<>();
 
     private final List<Thread> threads = new ArrayList<>();
@@ -69,7 +67,6 @@ final class RunCall implements CallObserver, JobRun {
         this.task = task;
         this.callsOfRun = callsOfRun;
         this.listener = listener;
-        this.openTransactions = new OpenTransactions(run.job());
         this.attempt = task.asynchronous() ? Attempt.QUEUED : Attempt.NONE;
     }
 
@@ -255,11 +252,6 @@ final class RunCall implements CallObserver, JobRun {
     @Override
     public synchronized boolean isStopped() {
         return barred;
-    }
-
-    @Override
-    public OpenTransactions openTransactions() {
-        return openTransactions;
     }
 
     @Override

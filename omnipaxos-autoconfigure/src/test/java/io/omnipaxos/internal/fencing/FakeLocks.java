@@ -28,6 +28,10 @@ final class FakeLocks implements FencedLocks {
         return CompletableFuture.completedFuture(Optional.of(new Lock(key, token, holders, unnoticed)));
     }
 
+    void releaseByForce(String key) {
+        holders.remove(key);
+    }
+
     private record Lock(String key, long fencingToken, Map<String, Long> holders, AtomicBoolean unnoticed)
             implements FencedLock {
 

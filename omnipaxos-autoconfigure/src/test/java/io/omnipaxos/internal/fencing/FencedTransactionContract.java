@@ -277,6 +277,17 @@ abstract class FencedTransactionContract {
     }
 
     @Test
+    void lockThatIsReleasedByForceFreesTheRowsOfItsHungHolder() {
+        assertThatThrownBy(() -> work.exclusive("order", () -> {
+                    increment();
+                    elsewhere(() -> work.exclusive("order", this::increment)).join();
+                }))
+                .isInstanceOf(LockLostException.class);
+
+        assertThat(amount()).isOne();
+    }
+
+    @Test
     void keysDifferInCaseSpacesAndAnyCharacter() {
         String longKey = "k".repeat(4000);
         List<String> keys = List.of(
@@ -380,7 +391,7 @@ abstract class FencedTransactionContract {
         }
     }
 
-    private static void inParallel(IntConsumer task) {
+    static void inParallel(IntConsumer task) {
         IntStream.range(0, POOL_SIZE)
                 .mapToObj(thread -> elsewhere(() -> task.accept(thread)))
                 .toList()

@@ -20,6 +20,17 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         return SERVER.url(SERVER.administrator());
     }
 
+    /** The server would notice a closed connection in {@code sleep}. */
+    @Override
+    String slowQuery() {
+        return "select benchmark(10000000000, sha2('x', 256))";
+    }
+
+    @Override
+    String slowSessions() {
+        return "select count(*) from information_schema.processlist where info like 'select benchmark%'";
+    }
+
     @Test
     void rerunEndsTheTransactionOfAPausedFormerHolder() {
         assertThatExceptionOfType(RuntimeException.class)

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -7,6 +8,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.PgBouncer;
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.spring.FakeLeadership;
+import io.omnipaxos.spring.LockLostException;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +29,8 @@ class PgBouncerFencingTests {
     @RegisterExtension
     static final PostgresServer SERVER = new PostgresServer();
 
+    private static final String SLEEPING = "select pid from pg_stat_activity where wait_event = 'PgSleep'";
+
     private final HikariDataSource pool = new HikariDataSource();
 
     @Test
@@ -37,6 +42,26 @@ class PgBouncerFencingTests {
                             context.getBean(Work.class).exclusive("order", () -> {});
                         }))
                 .hasMessageContainingAll("PgBouncer", "allow more server connections"));
+    }
+
+    @Test
+    void lostLockEndsItsStatementAndSparesTheNextClient() {
+        run(context -> {
+            Work work = context.getBean(Work.class);
+            JdbcTemplate jdbc = new JdbcTemplate(pool);
+            CompletableFuture<Void> call = FencedTransactionContract.elsewhere(
+                    () -> work.exclusive("order", () -> jdbc.execute("select pg_sleep(600)")));
+            ServerTransactionContract.eventually()
+                    .until(() -> !SERVER.query(SLEEPING).isEmpty());
+            CompletableFuture<Void> next =
+                    FencedTransactionContract.elsewhere(() -> jdbc.execute("select pg_sleep(1)"));
+
+            context.getBean(FakeLocks.class).releaseByForce("order");
+
+            next.join();
+            assertThatThrownBy(call::join).hasCauseInstanceOf(LockLostException.class);
+            assertThat(SERVER.query(SLEEPING)).isEmpty();
+        });
     }
 
     private void run(ContextConsumer<AssertableApplicationContext> test) {

@@ -23,6 +23,16 @@ class PostgresFencedTransactionTests extends ServerTransactionContract {
         return SERVER.url(SERVER.administrator());
     }
 
+    @Override
+    String slowQuery() {
+        return "select pg_sleep(600)";
+    }
+
+    @Override
+    String slowSessions() {
+        return "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
+    }
+
     /** An analyzed table of this size is scanned. Both jobs have also verified their marks before either commits. */
     @Test
     void serializableJobsWithoutCommonDataBothCommit() {

@@ -2,21 +2,25 @@ package io.omnipaxos.internal.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.WorkContext;
+import io.omnipaxos.spring.LockLostException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
+import org.springframework.dao.DataAccessException;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
@@ -24,6 +28,12 @@ import org.springframework.util.ClassUtils;
 
 /** What a database server adds: a transaction there can outlive its holder. */
 abstract class ServerTransactionContract extends FencedTransactionContract {
+
+    /** Returns a query that takes many minutes. */
+    abstract String slowQuery();
+
+    /** Counts the sessions that execute it. */
+    abstract String slowSessions();
 
     @Override
     long waitingRaises() {
@@ -104,6 +114,74 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
             other.commit();
         }
         assertThat(rows()).containsExactly("lock order");
+    }
+
+    @Test
+    void stoppedRunEndsOnTheServerInTheMiddleOfAStatement() {
+        AtomicBoolean stopped = new AtomicBoolean();
+        CompletableFuture<Void> run = elsewhere(() -> job("report", stopped, this::incrementSlowly));
+        awaitSlowSessions(1);
+
+        stopped.set(true);
+
+        assertEndsOnTheServer(run, DataAccessException.class);
+    }
+
+    @Test
+    void lostLockEndsOnTheServerInTheMiddleOfAStatement() {
+        CompletableFuture<Void> call = elsewhere(() -> work.exclusive("order", this::incrementSlowly));
+        awaitSlowSessions(1);
+
+        context.getBean(FakeLocks.class).releaseByForce("order");
+
+        assertEndsOnTheServer(call, LockLostException.class);
+    }
+
+    @Test
+    void lostLockEndsTheTransactionThatItHasJoined() {
+        CompletableFuture<Void> call =
+                elsewhere(() -> inCallersTransaction(() -> work.exclusive("order", this::incrementSlowly)));
+        awaitSlowSessions(1);
+
+        context.getBean(FakeLocks.class).releaseByForce("order");
+
+        assertEndsOnTheServer(call, RuntimeException.class);
+    }
+
+    /** The lock's transaction is younger, so its abort shows that the older ones were checked for long enough. */
+    @Test
+    void transactionsOfOtherGrantsAndOfFinishedCallsAreNotEnded() {
+        inCallersTransaction(() -> {
+            work.exclusive("finished", () -> work.fenced(this::increment));
+            CompletableFuture<Void> other = elsewhere(() -> work.exclusive("other", () -> jdbc.execute(slowQuery())));
+            awaitSlowSessions(1);
+            context.getBean(FakeLocks.class).releaseByForce("other");
+            assertThatThrownBy(other::join).hasCauseInstanceOf(LockLostException.class);
+            increment();
+        });
+
+        assertThat(amount()).isEqualTo(2);
+        awaitSlowSessions(0);
+    }
+
+    private void incrementSlowly() {
+        increment();
+        jdbc.execute(slowQuery());
+    }
+
+    private void assertEndsOnTheServer(CompletableFuture<Void> call, Class<? extends Throwable> failure) {
+        awaitSlowSessions(0);
+        assertThatThrownBy(call::join).hasCauseInstanceOf(failure);
+        CyclicBarrier allHaveAConnection = new CyclicBarrier(POOL_SIZE);
+        inParallel(thread -> work.unfenced(() -> {
+            meet(allHaveAConnection);
+            jdbc.update("update counter set amount = amount + 1");
+        }));
+        assertThat(amount()).isEqualTo(POOL_SIZE);
+    }
+
+    private void awaitSlowSessions(int count) {
+        eventually().until(() -> outside.queryForObject(slowSessions(), Integer.class) == count);
     }
 
     @Test

@@ -1,0 +1,85 @@
+package io.omnipaxos.internal.fencing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The test calls the checks itself, with its own clock. */
+class OpenTransactionsTests {
+
+    private final AtomicBoolean held = new AtomicBoolean(true);
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private final AtomicInteger aborts = new AtomicInteger();
+    private final OpenTransactions open = new OpenTransactions(task -> {}, Runnable::run);
+    private final OpenTransactions.Entry entry = open.entry(aborts::incrementAndGet);
+
+    @AfterEach
+    void release() {
+        entry.release();
+    }
+
+    @Test
+    void formerLeaderHasTenSecondsToCommit() {
+        entry.watch(grant(Resource.Kind.LEADER), false);
+        assertThat(abortsAt(100)).isZero();
+
+        held.set(false);
+
+        assertThat(abortsAt(200, 209)).isZero();
+        assertThat(abortsAt(210, 211)).isOne();
+        assertThat(entry.refusal()).hasMessageContaining("has ended");
+    }
+
+    @Test
+    void joinedTransactionOutlastsItsCallUntilTheLockEndsInTheLog() {
+        Grant grant = grant(Resource.Kind.LOCK);
+        entry.watch(grant, true);
+        grant.release();
+        held.set(false);
+        assertThat(abortsAt(0, 100)).isZero();
+
+        hasEnded.set(true);
+
+        assertThat(abortsAt(200, 201)).isOne();
+    }
+
+    @Test
+    void releasedConnectionIsNotAborted() {
+        entry.watch(grant(Resource.Kind.LOCK), false);
+        held.set(false);
+        assertThat(abortsAt(0)).isZero();
+
+        entry.release();
+
+        assertThat(abortsAt(100)).isZero();
+    }
+
+    @Test
+    void closingEndsOnlyTransactionsWithoutAGrantAndAtOnce() {
+        entry.watch(grant(Resource.Kind.LEADER), false);
+        open.close();
+        assertThat(aborts).hasValue(0);
+
+        held.set(false);
+        open.close();
+
+        assertThat(aborts).hasValue(1);
+    }
+
+    private int abortsAt(long... seconds) {
+        for (long second : seconds) {
+            open.check(Duration.ofSeconds(second).toNanos());
+        }
+        return aborts.get();
+    }
+
+    private Grant grant(Resource.Kind kind) {
+        FencingSettings settings = new FencingSettings(
+                () -> "app", false, FencingSettings.DEFAULT_TABLE, url -> false, () -> false, token -> hasEnded.get());
+        return new Grant(settings, Resource.of("app", kind, ""), 1, held::get, null);
+    }
+}
