@@ -101,7 +101,7 @@ public final class FaultSuite {
             Event begun = run.recorder().record(Kind.FAULT, fault.name(), number);
             log(run.history().read().describe(begun));
             if (settings.hasWork()) {
-                WorkFaults.inject(run, fault);
+                WorkFaults.inject(run, fault, settings.work());
             } else {
                 fault.inject(run);
             }

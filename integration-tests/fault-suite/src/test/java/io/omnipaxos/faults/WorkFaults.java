@@ -31,13 +31,15 @@ final class WorkFaults {
         run.proceed(1);
     }
 
-    static void inject(Run run, Fault fault) throws IOException, SQLException {
+    static void inject(Run run, Fault fault, Job.Selection work) throws IOException, SQLException {
+        // A busy machine skips times of the slowest job first.
+        Job target = work == Job.Selection.ALL ? Job.of(Variant.FENCED, Work.BATCH) : Job.SHOP_BILL;
         long next = Work.currentTime() + Work.PERIOD;
         Event begin = run.awaitEvent(
                 "a run begins",
                 System.nanoTime(),
                 event -> event.kind() == Kind.WORK_BEGIN
-                        && event.subject().equals(Job.SHOP_BILL.name())
+                        && event.subject().equals(target.name())
                         && event.value() >= next);
         // The other jobs begin too, and write their first items.
         run.proceed(0.07);

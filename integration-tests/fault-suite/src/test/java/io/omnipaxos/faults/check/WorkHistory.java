@@ -21,6 +21,7 @@ final class WorkHistory {
 
     private final History history;
     private final List<Job> jobs;
+    private final List<Event> faults;
     private final Map<String, TreeMap<Long, List<Event>>> events;
 
     WorkHistory(History history) {
@@ -28,6 +29,7 @@ final class WorkHistory {
         this.jobs = history.of(Kind.WORK_SELECTED)
                 .flatMap(selected -> Job.Selection.valueOf(selected.subject()).jobs().stream())
                 .toList();
+        this.faults = history.of(Kind.WORK_STRUCK).toList();
         // The rows cannot contain what happened after they were read.
         long end = history.of(Kind.WORK_ROWS_READ).mapToLong(Event::start).min().orElse(Long.MAX_VALUE);
         this.events = history.events().stream()
@@ -67,10 +69,10 @@ final class WorkHistory {
                 .mapToObj(time -> at(job, time));
     }
 
-    /** Returns the latest fault that struck at or before a time. */
-    Optional<Event> faultAt(long time) {
-        return history.of(Kind.WORK_STRUCK)
-                .filter(fault -> fault.value() <= time)
+    /** Returns the latest fault that struck at or before a time, or before the end of a late call for it. */
+    Optional<Event> faultOf(WorkTime time) {
+        return faults.stream()
+                .filter(fault -> fault.value() <= time.time() || time.ends().anyMatch(end -> end.end() > fault.end()))
                 .reduce((earlier, later) -> later);
     }
 

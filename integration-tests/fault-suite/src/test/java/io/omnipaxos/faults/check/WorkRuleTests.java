@@ -123,6 +123,17 @@ class WorkRuleTests {
     }
 
     @Test
+    void lateRunMayFailInTheOutageOfALaterTime() {
+        allExcept(LONG_JOB).forEach(job -> finish(job, SECOND));
+        add(Kind.WORK_STRUCK, "DATABASE_OUTAGE", THIRD);
+        add(Kind.WORK_THREW, LONG_JOB.name(), SECOND);
+        report(LONG_JOB, SECOND, "FAILED");
+        recover(THIRD);
+
+        assertThat(violatedRules()).isEmpty();
+    }
+
+    @Test
     void listenerMayBeLostOnlyInAFault() {
         Job job = Job.of(FENCED, Work.SHIP);
         add(Kind.WORK_CALM, "work", 0);

@@ -65,7 +65,7 @@ public final class WorkRules {
         Set<String> outcomes = time.outcomes();
         boolean mayFail = !time.job().variant().isFenced()
                 || time.job().work() == Work.REPORT
-                || work.faultAt(time.time())
+                || work.faultOf(time)
                         .filter(fault -> fault.subject().equals("DATABASE_OUTAGE"))
                         .isPresent();
         return outcomes.contains(SUCCEEDED)

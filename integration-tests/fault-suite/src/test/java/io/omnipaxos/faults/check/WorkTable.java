@@ -64,8 +64,8 @@ public final class WorkTable {
     private String row(String fault, Variant variant) {
         List<WorkTime> times = jobs(variant)
                 .flatMap(work::dueTimes)
-                .filter(time -> fault.equals(
-                        work.faultAt(time.time()).map(Event::subject).orElse(NO_FAULT)))
+                .filter(time ->
+                        fault.equals(work.faultOf(time).map(Event::subject).orElse(NO_FAULT)))
                 .toList();
         Map<Job, List<Call>> calls = jobs(variant).collect(toMap(job -> job, this::calls));
         return "| %s | %s | %d | %s | %s | %s | %s |"
@@ -91,7 +91,7 @@ public final class WorkTable {
     private List<Call> calls(Job job) {
         return work.times(job)
                 .flatMap(time -> time.of(Kind.WORK_BEGIN)
-                        .map(begin -> Stream.concat(time.of(Kind.WORK_RETURNED), time.of(Kind.WORK_THREW))
+                        .map(begin -> time.ends()
                                 .filter(end -> end.start() == begin.start())
                                 .map(end ->
                                         new Call(time.time(), end.start(), end.end(), end.kind() == Kind.WORK_RETURNED))

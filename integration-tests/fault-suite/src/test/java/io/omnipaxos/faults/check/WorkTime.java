@@ -18,6 +18,11 @@ record WorkTime(Job job, long time, List<Event> events) {
         return events.stream().filter(event -> event.kind() == kind);
     }
 
+    /** Returns the calls of the job's method that have ended. */
+    Stream<Event> ends() {
+        return Stream.concat(of(Kind.WORK_RETURNED), of(Kind.WORK_THREW));
+    }
+
     /** Returns everything that was reported for it. A rerun or a late result adds a second outcome. */
     Set<String> outcomes() {
         return of(Kind.WORK_OUTCOME).map(Event::detail).collect(toSet());
