@@ -125,7 +125,8 @@ public @interface LeaderOnly {
     /**
      * Whether the method's JDBC and JPA transactions are fenced: none commits once a later leader has begun a fenced transaction,
      * and the caller gets a {@link StaleTokenException} instead. The own transaction of a {@code @Scheduled @Transactional} method
-     * also commits at most once for each scheduled time. Needs the table {@code omnipaxos_fence}.
+     * also commits at most once for each scheduled time, and only if the method returns normally without having been stopped.
+     * A checked exception therefore rolls it back, unless {@code noRollbackFor} names it. Needs the table {@code omnipaxos_fence}.
      *
      * <p>If a class is fenced, so are its methods, even those with their own annotation.
      * {@code omnipaxos.fencing.all-methods} fences all methods.

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.locks;
 
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.LockLostException;
 import java.util.ArrayList;
@@ -133,11 +134,11 @@ final class LockingTransaction implements TransactionSynchronization {
     void verify() {
         for (HeldLock grant : grants()) {
             if (!grant.lock().isHeld()) {
-                throw new LockLostException(
+                throw RunProgress.refuse(new LockLostException(
                         grant.lock().key(),
                         "Lock '" + grant.lock().key() + "' was lost before its transaction could commit, so the"
                                 + " transaction is rolled back. The lock's time limit has passed, it was released by"
-                                + " force, or this node's session has ended");
+                                + " force, or this node's session has ended"));
             }
         }
     }

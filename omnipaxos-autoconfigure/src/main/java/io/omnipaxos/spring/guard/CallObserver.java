@@ -32,7 +32,7 @@ public interface CallObserver {
         return true;
     }
 
-    /** Advice has skipped a method of a bean of this type, which may be another method than the observed one. */
+    /** No longer called, because a run learns directly whether its method was entered. */
     default void skipped(Class<?> type, Method method) {}
 
     /** Registers an action that cancels admitted work without a thread if the caller stops it. It receives the failure to report. */

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.observation.ExclusiveObserver;
+import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -107,9 +108,9 @@ final class ExclusiveCall implements GuardedCall {
     }
 
     private LockLostException lost() {
-        return new LockLostException(
+        return RunProgress.refuse(new LockLostException(
                 lock.key(),
-                method + " has lost lock '" + lock.key() + "', so another caller may have run at the same time");
+                method + " has lost lock '" + lock.key() + "', so another caller may have run at the same time"));
     }
 
     @Override

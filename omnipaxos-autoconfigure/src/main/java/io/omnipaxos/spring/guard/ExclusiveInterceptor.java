@@ -152,12 +152,9 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         private final FencedLocks lender;
         private final Duration waitFor;
         private final ExclusiveObserver.Call observed;
-        private final MethodInvocation invocation;
-        private final @Nullable CallObserver caller = CallObserver.CURRENT.get();
 
         Request(ExclusiveMethod method, MethodInvocation invocation) {
             this.method = method;
-            this.invocation = invocation;
             this.key = method.key(invocation.getArguments());
             ExclusiveCall enclosing = CallChain.current().innermost(call -> call.has(source, key));
             this.lender = enclosing == null ? source : enclosing.forNestedCalls();
@@ -232,9 +229,6 @@ final class ExclusiveInterceptor implements MethodInterceptor {
             observed.notAcquired(null);
             if (method.skips()) {
                 LOGGER.debug("Skipped {}: lock '{}' is taken", method, key);
-                if (caller != null) {
-                    caller.skipped(LeaderOnlyRules.typeOf(invocation), invocation.getMethod());
-                }
                 return null;
             }
             String waited = waitFor.isZero() ? "" : " after " + waitFor.toMillis() + " ms";
