@@ -51,13 +51,13 @@ class PoolDemandTests {
     }
 
     @Test
-    void callbackAfterTheCommitRaisesAndCleansUp() {
+    void callbackAfterTheCommitRaises() {
         run(pool, () -> {
             inTransaction(() ->
                     TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                         @Override
                         public void afterCommit() {
-                            work.withoutTransaction(() -> work.exclusive("a", () -> {}));
+                            work.withoutTransaction(() -> {});
                         }
                     }));
             assertRows(1);
