@@ -4,6 +4,7 @@ import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.fencing.JdbcRows.TimeRow;
 import io.omnipaxos.internal.fencing.NonBlockingRows.LockedException;
 import io.omnipaxos.internal.jdbc.Aborts;
+import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.spring.StartupFault;
 import java.security.SecureRandom;
@@ -291,7 +292,15 @@ final class FencedDatabase {
                 throw new IllegalStateException(
                         "Fencing a running transaction needs a second connection, and the DataSource has only one");
             }
-            JdbcRows rows = rows(connection, settings, seconds);
+            return inAutoCommit(rows(connection, settings, seconds), settings, statements);
+        }
+    }
+
+    @SuppressWarnings("try")
+    private static <T> T inAutoCommit(JdbcRows rows, FencingSettings settings, Statements<T> statements)
+            throws SQLException {
+        Connection connection = rows.connection();
+        try (NetworkTimeout bound = rows.bound()) {
             boolean autoCommit = connection.getAutoCommit();
             if (!autoCommit) {
                 connection.setAutoCommit(true);

@@ -169,7 +169,7 @@ final class FencedTransaction {
         try {
             if (connection != null
                     && SqlDialect.of(connection) != null
-                    && connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
+                    && rows(grant).isolation() > Connection.TRANSACTION_READ_COMMITTED) {
                 throw new IllegalTransactionStateException("The fenced method " + method
                         + " was called in a running transaction whose snapshot may be older than the token of '"
                         + grant.resource
@@ -320,7 +320,7 @@ final class FencedTransaction {
         Grant grant = fence.grant();
         try {
             JdbcRows rows = rows(grant);
-            addresses = addresses.neededBy(rows.connection());
+            addresses = addresses.neededBy(rows);
             if (addresses.verify(rows, grant.resource, fence.mark())) {
                 return;
             }

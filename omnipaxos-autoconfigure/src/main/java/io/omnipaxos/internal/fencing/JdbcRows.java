@@ -250,10 +250,22 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
         return execute(sql, parameters, PreparedStatement::executeUpdate);
     }
 
+    /** Limits the wait for each response, also to the statements that a driver sends for a method of the connection. */
+    NetworkTimeout bound() throws SQLException {
+        return NetworkTimeout.limit(connection, timeoutSeconds + CANCELLATION_SECONDS);
+    }
+
+    @SuppressWarnings("try")
+    int isolation() throws SQLException {
+        try (NetworkTimeout bound = bound()) {
+            return connection.getTransactionIsolation();
+        }
+    }
+
     /** H2 would keep a query timeout for the whole session, and limits its waits for locks by default. */
     @SuppressWarnings("try")
     private <T> T execute(String sql, Object[] parameters, Execution<T> execution) throws SQLException {
-        try (NetworkTimeout bound = NetworkTimeout.limit(connection, timeoutSeconds + CANCELLATION_SECONDS);
+        try (NetworkTimeout bound = bound();
                 PreparedStatement statement = connection.prepareStatement(sql)) {
             if (dialect != SqlDialect.H2) {
                 statement.setQueryTimeout(timeoutSeconds);

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import java.sql.SQLException;
@@ -94,6 +95,7 @@ final class OwnTransaction {
      * The time is inserted last, because an earlier insert of a paused leader would block the rerun. Throws no
      * {@code TransactionException}, after which Spring would not roll back.
      */
+    @SuppressWarnings("try")
     void beforeCommit(JdbcRows rows) throws SQLException {
         if (isIncomplete()) {
             throw new IllegalStateException(
@@ -109,7 +111,9 @@ final class OwnTransaction {
             rows.deleteTime(job, marker);
         }
         if (storesTime && state == State.COMPLETE) {
-            insertTime(rows, job);
+            try (NetworkTimeout bound = rows.bound()) {
+                insertTime(rows, job);
+            }
         }
     }
 

@@ -40,11 +40,9 @@ record RowAddresses(Map<String, String> byId) {
         return new RowAddresses(byId);
     }
 
-    /** Returns the addresses if the transaction on this connection needs them. */
-    RowAddresses neededBy(Connection connection) throws SQLException {
-        return !byId.isEmpty() && connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE
-                ? this
-                : NONE;
+    /** Returns the addresses if the transaction of these rows needs them. */
+    RowAddresses neededBy(JdbcRows rows) throws SQLException {
+        return !byId.isEmpty() && rows.isolation() == Connection.TRANSACTION_SERIALIZABLE ? this : NONE;
     }
 
     /** Verifies a mark as {@link FenceProtocol#verify} does. Returns false if it is not at its address, as after {@code VACUUM FULL}. */

@@ -53,8 +53,8 @@ class PoolDemandTests {
     @Test
     void callbackAfterTheCommitRaises() {
         run(pool, () -> {
-            inTransaction(() ->
-                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            inTransaction(
+                    () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                         @Override
                         public void afterCommit() {
                             work.withoutTransaction(() -> {});
