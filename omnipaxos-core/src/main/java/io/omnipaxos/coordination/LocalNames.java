@@ -117,7 +117,7 @@ final class LocalNames implements Leaderships, DynamicNames {
                         .sorted()
                         .toList(),
                 own != null,
-                own != null && own.local.isLeader(),
+                own != null && own.local.admitsWork(),
                 own == null ? List.of() : own.runningWork());
     }
 

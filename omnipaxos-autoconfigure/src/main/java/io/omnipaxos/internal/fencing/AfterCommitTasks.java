@@ -76,7 +76,10 @@ public final class AfterCommitTasks implements TransactionExecutionListener {
 
         @Override
         public void afterCompletion(int status) {
-            if (status != STATUS_COMMITTED) {
+            // The successor repeats the work of a former holder, whose reaction to the rollback must not overwrite
+            // that.
+            if (status != STATUS_COMMITTED
+                    && ofCall.stream().allMatch(value -> !(value instanceof Grant grant) || grant.isHeld())) {
                 confine();
             }
         }

@@ -67,7 +67,7 @@ final class FencedCall {
                 grant.run.progress().disrupted(failure);
             }
             end(false);
-            throw grant.explain(failure);
+            throw failure;
         }
         if (result instanceof CompletionStage<?> stage) {
             stage.whenComplete((value, failure) -> end(failure == null));
@@ -83,7 +83,7 @@ final class FencedCall {
         List<FencedTransaction> current = ManagerListener.open().stream()
                 .filter(FencedTransaction::isCurrent)
                 .toList();
-        FencedTransaction finished = current.isEmpty() ? finishedTransaction(method) : null;
+        FencedTransaction finished = finishedTransaction(method, !current.isEmpty(), managers);
         if (finished != null && managers.beginsWritingTransaction(method)) {
             throw new IllegalTransactionStateException("The fenced method " + method
                     + " was called after the commit or rollback of a transaction, as from a @TransactionalEventListener, and"
@@ -117,9 +117,11 @@ final class FencedCall {
     }
 
     /** Returns the finished transaction that a fenced method would join, or null. */
-    private static @Nullable FencedTransaction finishedTransaction(FencedMethod method) {
+    private static @Nullable FencedTransaction finishedTransaction(
+            FencedMethod method, boolean hasOthers, TransactionManagers managers) {
         return ManagerListener.open().stream()
                 .filter(FencedTransaction::isFinishedButJoinable)
+                .filter(finished -> !hasOthers || finished.database() == managers.usableDatabaseOf(method))
                 .filter(unused ->
                         method.isExplicit() || Grant.current().stream().anyMatch(grant -> grant.settings.allMethods()))
                 .findFirst()
@@ -150,9 +152,7 @@ final class FencedCall {
         // Of chained transactions, the first commits last.
         for (FencedTransaction transaction : current) {
             if (transaction.ownOf(grant) != null) {
-                if (run.isRecorded()) {
-                    timesDatabase = transaction.database();
-                }
+                timesDatabase = transaction.database();
                 return transaction.claimTime();
             }
         }
@@ -187,7 +187,7 @@ final class FencedCall {
                     .forEach(database -> database.delete(grant));
         }
         FencedDatabase database = timesDatabase;
-        if (database != null && grant.run != null) {
+        if (database != null && grant.run != null && (grant.run.isRecorded() || !succeeded)) {
             database.deleteOldTimes(grant, grant.run);
         }
         if (succeeded

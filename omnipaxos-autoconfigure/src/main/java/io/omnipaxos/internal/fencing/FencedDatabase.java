@@ -6,6 +6,7 @@ import io.omnipaxos.internal.fencing.NonBlockingRows.LockedException;
 import io.omnipaxos.internal.jdbc.Aborts;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jdbc.Pools;
+import io.omnipaxos.internal.transaction.AbortedTransactions;
 import io.omnipaxos.spring.StartupFault;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
@@ -123,6 +125,9 @@ final class FencedDatabase {
         if (failure instanceof UnusableTableException unusable) {
             return new IllegalStateException(unusable.getMessage() + "\n" + unusable.action, failure.getCause());
         }
+        if (AbortedTransactions.isAborted(failure)) {
+            return new InvalidDataAccessApiUsageException(AbortedTransactions.message("A fenced transaction"), failure);
+        }
         DataAccessException translated = new SQLExceptionSubclassTranslator().translate("Fencing", null, failure);
         return translated != null ? translated : new UncategorizedSQLException("Fencing", null, failure);
     }
@@ -183,7 +188,7 @@ final class FencedDatabase {
 
     private static String foreignTokenAdvice(FencingSettings settings) {
         return "This node is still the holder, so that token comes from another log. If another application uses this database, give each"
-                + " its own omnipaxos.cluster-id. If the log was deleted, stop all nodes of the former cluster and run: DELETE FROM "
+                + " its own omnipaxos.cluster-id. If the log was deleted or kept in memory, or tests of release 0.4.0 have used this database, stop all nodes of the former cluster and run: DELETE FROM "
                 + settings.table() + " WHERE cluster_id = '" + settings.clusterId() + "'";
     }
 

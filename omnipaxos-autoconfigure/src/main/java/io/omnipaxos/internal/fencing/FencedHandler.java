@@ -113,7 +113,7 @@ final class FencedHandler implements HandlerFencing {
 
     @Override
     public boolean forget(String key) {
-        Resource times = Resource.of(settings.clusterId(), Resource.Kind.JOB, KeyNames.jobName(job, key));
+        Resource times = Resource.of(settings.timesId(), Resource.Kind.JOB, KeyNames.jobName(job, key));
         return databases.stream().allMatch(database -> database.deleteEnded(settings, List.of(times, fence(key))));
     }
 

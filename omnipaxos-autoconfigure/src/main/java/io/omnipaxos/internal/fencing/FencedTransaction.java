@@ -3,6 +3,7 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
+import io.omnipaxos.internal.outcome.RunProgress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -371,24 +372,46 @@ final class FencedTransaction {
         if (own != null) {
             own.ended(committed, isCommitting);
         }
-        if (failure != null && isOfRollback && !isCommitting) {
-            fences.forEach(fence -> fence.grant().noteFailedRollback(failure));
-        }
         // A rollback fails only if the connection is lost.
         if (failure != null && (isOfRollback || Disruptions.isConnectionFailure(failure))) {
             disrupt(failure);
+        } else if (!committed && isCommitting && isClosed()) {
+            // JPA reports a failed commit as a rollback.
+            disrupt(null);
+        }
+        if (failure != null && isOfRollback && !isCommitting) {
+            explainAbort(failure);
         }
     }
 
-    /** A statement of fencing that times out is no failure of the job. */
+    private boolean isClosed() {
+        try {
+            return connection().isClosed();
+        } catch (SQLException | RuntimeException unusable) {
+            return true;
+        }
+    }
+
+    /** The failed rollback of an aborted connection would hide the exception on which the caller relies. */
+    private void explainAbort(Throwable failure) {
+        for (Fence fence : fences) {
+            RuntimeException reason = fence.grant().reasonForAbort();
+            if (reason != null) {
+                reason.initCause(failure);
+                throw RunProgress.refuse(reason);
+            }
+        }
+    }
+
+    /** A statement of fencing that times out or loses its connection is no failure of the job. */
     private RuntimeException translate(SQLException failure) {
-        if (SqlDialect.isTimeout(failure)) {
+        if (SqlDialect.isTimeout(failure) || Disruptions.isConnectionFailure(failure)) {
             disrupt(failure);
         }
         return FencedDatabase.translate(failure);
     }
 
-    private void disrupt(Throwable failure) {
+    private void disrupt(@Nullable Throwable failure) {
         fences.stream()
                 .map(fence -> fence.grant().run)
                 .filter(Objects::nonNull)

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 /**
  * How a context fences its transactions.
  *
+ * @param configuredId the value of {@code omnipaxos.cluster-id}
  * @param rowOwner supplies the {@link #clusterId}, which is known only once the node's beans exist
  * @param allMethods whether methods are fenced without saying so
  * @param table goes into SQL as it is
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
  * @param hasEnded whether the assignment of a lock's token is known to have ended for good
  */
 public record FencingSettings(
+        String configuredId,
         Supplier<String> rowOwner,
         boolean allMethods,
         String table,
@@ -31,6 +33,12 @@ public record FencingSettings(
     /** Returns the id under which the rows of this context are stored. */
     public String clusterId() {
         return rowOwner.get();
+    }
+
+    /** Returns the id under which committed times are stored. Only those of tests are separate, because they are no real work. */
+    String timesId() {
+        String id = clusterId();
+        return id.endsWith(".test") ? id : configuredId;
     }
 
     /** Returns an id for the rows of a log that no real cluster shares. A real cluster's id has no dot. */

@@ -35,7 +35,6 @@ final class Grant {
     private final BooleanSupplier held;
     private volatile boolean released;
     private volatile boolean hasTransactions;
-    private final Set<Throwable> failedRollbacks = ConcurrentHashMap.newKeySet();
 
     Grant(FencingSettings settings, Resource resource, long token, BooleanSupplier held, @Nullable JobRun run) {
         this.settings = settings;
@@ -69,7 +68,7 @@ final class Grant {
 
     /** Returns the resource under which the times of a job are stored. */
     Resource job(JobRun ofJob) {
-        return Resource.of(settings.clusterId(), Resource.Kind.JOB, ofJob.jobName());
+        return Resource.of(settings.timesId(), Resource.Kind.JOB, ofJob.jobName());
     }
 
     /**
@@ -79,7 +78,13 @@ final class Grant {
     Admission.Scope bindJob() {
         return run == null || resource.kind() == Resource.Kind.LOCK
                 ? () -> {}
-                : new WorkContext.Key<Grant>().bind(new Grant(settings, job(run), token, held, run));
+                : new WorkContext.Key<Grant>()
+                        .bind(new Grant(
+                                settings,
+                                Resource.of(settings.clusterId(), Resource.Kind.JOB, run.jobName()),
+                                token,
+                                held,
+                                run));
     }
 
     boolean isHeld() {
@@ -110,30 +115,26 @@ final class Grant {
         }
     }
 
-    /** The connection of a transaction was lost before its commit, so the manager's exception hides that of the method. */
-    void noteFailedRollback(Throwable failure) {
-        if (!isHeld() || (run != null && run.isStopped())) {
-            failedRollbacks.add(failure);
-        }
-    }
-
-    /** Returns what to throw for a failure of the call. A transaction that was aborted with its grant is reported as refused. */
-    Throwable explain(Throwable failure) {
-        if (!failedRollbacks.contains(failure)) {
-            return failure;
-        }
+    /** Returns why the transactions of this grant are aborted, or null if they are not. */
+    @Nullable
+    RuntimeException reasonForAbort() {
         if (run != null && run.isStopped()) {
-            return StaleGrantException.stopped(job(run), token).initCause(failure);
+            return StaleGrantException.stopped(job(run), token);
         }
-        if (resource.kind() == Resource.Kind.LOCK) {
-            String message = "Lock '" + resource.name() + "' was lost, so its transaction was rolled back";
-            return new LockLostException(resource.name(), message).initCause(failure);
+        if (isHeld() || (released && !settings.hasEnded().test(token))) {
+            return null;
         }
-        return StaleGrantException.ended(resource, token).initCause(failure);
+        return resource.kind() == Resource.Kind.LOCK
+                ? new LockLostException(
+                        resource.name(), "Lock '" + resource.name() + "' was lost, so its transaction was rolled back")
+                : StaleGrantException.ended(resource, token);
     }
 
-    /** Tells the job's run that a transaction was refused, and returns the exception to throw. */
+    /**
+     * Tells the run that a transaction was refused, and returns the exception to throw. A task that merely outlives the call of its lock
+     * does not cost the run its other work.
+     */
     StaleGrantException refuse(StaleGrantException stale) {
-        return RunProgress.refuse(stale);
+        return released && joined.isEmpty() ? stale : RunProgress.refuse(stale);
     }
 }

@@ -66,8 +66,8 @@ final class OwnTransaction {
      * first shows that. A savepoint would not do, because it also disappears in the implicit commit of a DDL statement.
      */
     void insertMarker(JdbcRows rows) throws SQLException {
-        if (storesTime && marker == 0 && rows.dialect() != SqlDialect.POSTGRESQL) {
-            marker = ThreadLocalRandom.current().nextLong(Long.MIN_VALUE, Long.MIN_VALUE / 2);
+        if (decidesOutcome && marker == 0 && rows.dialect() != SqlDialect.POSTGRESQL) {
+            marker = ThreadLocalRandom.current().nextLong(Long.MIN_VALUE, StoredTimes.END_OF_MARKERS);
             rows.insertTime(grant.job(run), marker, grant.token);
         }
     }

@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class StoredTimes {
 
+    /** Lower values are no times, but {@linkplain OwnTransaction#insertMarker markers} that an implicit commit has left. */
+    static final long END_OF_MARKERS = Long.MIN_VALUE / 2;
+
     enum Lookup {
         NEW,
         STORED,
@@ -40,10 +43,9 @@ final class StoredTimes {
         long latest = stored.stream().mapToLong(TimeRow::time).max().orElse(0);
         for (TimeRow row : stored) {
             // The record is consulted after the row was read, so it has seen the claim of every row up to this token.
-            if (row.token() <= grant.token
-                    && row.time() < latest
-                    && !committedBeforeRestore(row, grant)
-                    && !run.isOnRecord(row.time())) {
+            boolean isOld = row.time() < END_OF_MARKERS
+                    || (row.time() < latest && !committedBeforeRestore(row, grant) && !run.isOnRecord(row.time()));
+            if (isOld && row.token() <= grant.token) {
                 rows.deleteTime(job, row.time());
             }
         }

@@ -182,6 +182,7 @@ final class TransactionManagers {
     }
 
     private static @Nullable FencedDatabase database(String name, TransactionManager manager) {
+        AfterCommitTasks.addTo(manager);
         ManagerListener listener = ManagerListener.of(name, manager);
         return listener == null ? null : listener.database();
     }

@@ -47,8 +47,8 @@ public final class Attempt implements JobRun {
 
     private void verifyHeld() {
         if (!lock.isHeld()) {
-            throw new LockLostException(
-                    lock.key(), "Run-once work '" + id() + "' has lost its lock, so its transaction is rolled back");
+            throw RunProgress.refuse(new LockLostException(
+                    lock.key(), "Run-once work '" + id() + "' has lost its lock, so its transaction is rolled back"));
         }
     }
 

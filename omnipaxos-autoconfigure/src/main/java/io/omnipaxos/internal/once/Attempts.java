@@ -1,7 +1,6 @@
 package io.omnipaxos.internal.once;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
@@ -118,7 +117,7 @@ final class Attempts implements AutoCloseable {
         LOGGER.info("Starting run-once work '{}'", attempt.id());
         running.put(attempt.id(), attempt);
         try (Admission.Scope token = attempt.lock().bind();
-                Admission.Scope ofRun = RunProgress.CURRENT.bind(attempt.progress())) {
+                Admission.Scope ofRun = attempt.progress().bind()) {
             work.run(attempt);
         } catch (Throwable failure) {
             end(attempt, Attempt.describe(failure));

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.outcome.RunFacts.Stop;
 import io.omnipaxos.internal.outcome.RunFacts.Transactions;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.StopListener;
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Collects the facts of one call of a run. Each attempt replaces those of the previous one, except for a stop. Thread-safe. */
 public final class RunProgress implements StopListener {
 
-    /** Bound to the work of the call, and so also to its tasks. */
-    public static final WorkContext.Key<RunProgress> CURRENT = new WorkContext.Key<>();
-
     /** Describes a rollback without an exception. */
     public static final String ROLLED_BACK = "Its transaction did not commit";
 
@@ -23,7 +21,7 @@ public final class RunProgress implements StopListener {
 
     private RunFacts facts = RunFacts.NONE;
     private @Nullable Throwable failure;
-    private boolean isInMethod;
+    private boolean isWorking;
     private boolean wasCutShort;
 
     /**
@@ -42,13 +40,15 @@ public final class RunProgress implements StopListener {
         this.admissions = context.values(AdmittedWork.class);
     }
 
-    /** Notes a refusal in the run of the calling thread, if there is one. The application may catch the exception, which is returned. */
+    /** Notes a refusal in the runs of the calling thread. The application may catch the exception, which is returned. */
     public static <E extends Throwable> E refuse(E refusal) {
-        RunProgress current = CURRENT.get();
-        if (current != null) {
-            current.cutShort(Transactions.REFUSED, refusal);
-        }
+        WorkContext.current().values(RunProgress.class).forEach(run -> run.cutShort(Transactions.REFUSED, refusal));
         return refusal;
+    }
+
+    /** Binds this to the calling thread's work and so also to its tasks, beside any run that surrounds it. */
+    public Admission.Scope bind() {
+        return new WorkContext.Key<RunProgress>().bind(this);
     }
 
     /** Makes an attempt. No advice may lie between this and the method. */
@@ -56,7 +56,7 @@ public final class RunProgress implements StopListener {
         synchronized (this) {
             facts = RunFacts.NONE.and(facts.stop());
             failure = null;
-            isInMethod = true;
+            isWorking = true;
         }
         Object result;
         try {
@@ -76,7 +76,6 @@ public final class RunProgress implements StopListener {
     }
 
     private synchronized void leave(@Nullable Throwable thrown) {
-        isInMethod = false;
         facts = facts.and(thrown == null ? Ending.RETURNED : Ending.THREW);
         if (thrown != null) {
             failure = thrown;
@@ -89,9 +88,14 @@ public final class RunProgress implements StopListener {
     /** A method that polls its leadership, or whose nested call is skipped or rejected, returns normally with its work incomplete. */
     @Override
     public synchronized void toldToStop() {
-        if (isInMethod) {
+        if (isWorking) {
             facts = facts.and(Stop.INTERRUPTED);
         }
+    }
+
+    /** The work has ended, including that of a publisher or future which the method has returned. */
+    public synchronized void workEnded() {
+        isWorking = false;
     }
 
     /** The method's own transaction did not commit. */

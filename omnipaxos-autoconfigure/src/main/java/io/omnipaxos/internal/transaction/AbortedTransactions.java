@@ -9,11 +9,20 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** After a failed statement, PostgreSQL turns a commit into a rollback, and its driver reports success. Needs spring-jdbc. */
-final class AbortedTransactions {
+public final class AbortedTransactions {
 
     private static final String IN_FAILED_TRANSACTION = "25P02";
 
     private AbortedTransactions() {}
+
+    public static boolean isAborted(SQLException failure) {
+        return IN_FAILED_TRANSACTION.equals(failure.getSQLState());
+    }
+
+    public static String message(String work) {
+        return work + " cannot commit, because PostgreSQL has aborted its transaction after a failed statement."
+                + " Catch the exception outside the transaction, or avoid it, for example with ON CONFLICT DO NOTHING";
+    }
 
     static void check(String work) {
         for (Object resource :
@@ -33,12 +42,8 @@ final class AbortedTransactions {
                 }
             }
         } catch (SQLException | RuntimeException failure) {
-            if (failure instanceof SQLException sql && IN_FAILED_TRANSACTION.equals(sql.getSQLState())) {
-                throw new UnexpectedRollbackException(
-                        work
-                                + " cannot commit, because PostgreSQL has aborted its transaction after a failed statement."
-                                + " Instead of catching the exception, avoid it, for example with ON CONFLICT DO NOTHING",
-                        failure);
+            if (failure instanceof SQLException sql && isAborted(sql)) {
+                throw new UnexpectedRollbackException(message(work), failure);
             }
             LoggerFactory.getLogger(AbortedTransactions.class).debug("The state of a transaction is unknown", failure);
         }

@@ -79,6 +79,7 @@ class FencingConfiguration {
                         ? FencingSettings.separateId(properties.clusterId(), kit == null ? "memory" : "test")
                         : properties.clusterId());
         FencingSettings settings = new FencingSettings(
+                properties.clusterId(),
                 rowOwner,
                 properties.fencing().allMethods(),
                 properties.fencing().tableName(),

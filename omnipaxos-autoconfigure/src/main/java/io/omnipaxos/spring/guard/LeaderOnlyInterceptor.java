@@ -91,7 +91,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                 ofProxy.setUserAttribute(CALLED, new AtomicBoolean());
             }
             CallObserver observer = CallObserver.of(invocation.getMethod(), retry);
-            if (observer instanceof JobRun run) {
+            if (!retry && observer instanceof JobRun run) {
                 MethodEntry.reportTo(run.progress(), Guard.LEADER_ONLY, invocation);
             }
             return AdmittedCall.of(observer, () -> admitOrRefuse(invocation, observer));

@@ -124,8 +124,8 @@ final class JobTimeouts {
         if (!outliving.containsKey(run) && !run.wasInterrupted()) {
             options.log()
                     .warn(
-                            "The run of the job {} for {} continues after its token {} has ended, and can overlap the next leader's run. Protect"
-                                    + " its writes with @LeaderOnly(fenced = true), or stop such runs with"
+                            "The run of the job {} for {} continues after its token {} has ended, and can overlap the next leader's run. Only"
+                                    + " the transactions of @LeaderOnly(fenced = true) are protected. To stop such runs, set"
                                     + " omnipaxos.lease.interrupt-on-loss=true",
                             run.job(),
                             time(run),

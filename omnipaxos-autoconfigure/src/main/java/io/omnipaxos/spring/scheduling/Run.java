@@ -124,7 +124,7 @@ final class Run {
             try (Admission.Scope inherited = context.bind();
                     Admission.Scope work = binds ? admission.bind() : () -> {};
                     Admission.Scope observer = CallObserver.CURRENT.bind(call);
-                    Admission.Scope progress = RunProgress.CURRENT.bind(call.progress())) {
+                    Admission.Scope progress = call.progress().bind()) {
                 task.runnable().run();
             } finally {
                 if (binds) {

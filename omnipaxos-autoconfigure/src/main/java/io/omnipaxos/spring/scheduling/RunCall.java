@@ -220,7 +220,9 @@ final class RunCall implements CallObserver, JobRun {
     @Override
     public void completed(@Nullable Throwable thrown) {
         synchronized (this) {
-            openAttempts--;
+            if (--openAttempts == 0) {
+                progress.workEnded();
+            }
             failure = thrown;
             lastActiveNanos = System.nanoTime();
         }

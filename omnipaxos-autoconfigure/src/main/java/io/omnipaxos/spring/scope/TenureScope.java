@@ -1,10 +1,12 @@
 package io.omnipaxos.spring.scope;
 
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.node.NoCoordination;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -265,8 +267,10 @@ public final class TenureScope implements Scope, DisposableBean {
         return entry.beans;
     }
 
+    /** Asks outside the caller's work, which would otherwise count as told to stop. */
+    @SuppressWarnings("try")
     private boolean isPresent(long token) {
-        try {
+        try (Admission.Scope detached = WorkContext.empty().bind()) {
             Leadership current = leadership.get();
             return current.isLeader() && current.holdsLease(token);
         } catch (BeansException ending) {

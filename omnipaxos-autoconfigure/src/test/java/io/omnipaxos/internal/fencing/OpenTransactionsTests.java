@@ -79,7 +79,13 @@ class OpenTransactionsTests {
 
     private Grant grant(Resource.Kind kind) {
         FencingSettings settings = new FencingSettings(
-                () -> "app", false, FencingSettings.DEFAULT_TABLE, url -> false, () -> false, token -> hasEnded.get());
+                "app",
+                () -> "app",
+                false,
+                FencingSettings.DEFAULT_TABLE,
+                url -> false,
+                () -> false,
+                token -> hasEnded.get());
         return new Grant(settings, Resource.of("app", kind, ""), 1, held::get, null);
     }
 }

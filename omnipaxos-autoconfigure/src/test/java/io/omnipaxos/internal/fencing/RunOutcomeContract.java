@@ -9,12 +9,16 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.LeadershipScope;
+import io.omnipaxos.spring.LockLostException;
 import io.omnipaxos.spring.RunOnce;
+import io.omnipaxos.spring.RunOnceTasks;
 import io.omnipaxos.spring.StaleTokenException;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.scheduling.JobKey;
@@ -32,12 +36,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +78,7 @@ import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
 
 /** The outcome of a run on a real node agrees with the rows that it has left in the application's table. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -109,7 +116,7 @@ abstract class RunOutcomeContract {
                         "--spring.main.banner-mode=off",
                         "--omnipaxos.storage.type=memory",
                         "--omnipaxos.fencing.initialize-schema=always",
-                        "--omnipaxos.handover.drain-timeout=500ms");
+                        "--omnipaxos.handover.drain-timeout=3s");
     }
 
     @AfterAll
@@ -126,6 +133,7 @@ abstract class RunOutcomeContract {
         script.inside = call -> call.proceed();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"declares", "restores", "swallows", "wraps"})
     void runThatAHandoverInterruptsIsRolledBackAndRerun(String handling) {
@@ -150,12 +158,7 @@ abstract class RunOutcomeContract {
 
     @Test
     void runThatStopsBecauseItIsNoLongerTheLeaderIsRolledBackAndRerun() {
-        script.steps.add(() -> {
-            handOver();
-            await().pollInSameThread()
-                    .pollInterval(Duration.ofMillis(5))
-                    .until(() -> !leadership().isLeader());
-        });
+        script.steps.add(this::stopAtHandover);
 
         assertRun("bill", INTERRUPTED, SUCCEEDED);
         assertThat(invoices()).containsExactly("first");
@@ -182,6 +185,90 @@ abstract class RunOutcomeContract {
 
         rerunLast(job);
         assertThat(invoices()).containsExactly("first");
+    }
+
+    @Test
+    void reactiveRunThatStopsBecauseItIsNoLongerTheLeaderIsRerun() {
+        script.steps.add(this::stopAtHandover);
+
+        assertRun("reactive", INTERRUPTED, SUCCEEDED);
+    }
+
+    @Test
+    void stopOfRunOnceWorkAlsoStopsTheJobAroundIt() {
+        script.steps.add(() -> context.getBean(RunOnceTasks.class).run("import", Duration.ZERO, this::stopAtHandover));
+
+        assertRun("bill", INTERRUPTED, SUCCEEDED);
+        assertThat(invoices()).containsExactly("first");
+    }
+
+    @Test
+    void runThatFinishesWithinTheDrainSucceeds() {
+        script.steps.add(() -> {
+            Ledger ledger = context.getBean(Ledger.class);
+            ledger.book();
+            handOver();
+            // Asks on another thread, so that the run itself is not told.
+            await().pollInterval(Duration.ofMillis(5)).until(() -> !leadership().isLeader());
+            ledger.book();
+        });
+
+        assertRun("bill", SUCCEEDED);
+        assertThat(invoices()).containsExactly("first");
+    }
+
+    @Test
+    void lostLockOfAnItemIsAnInterruptionEvenIfItIsCaught() {
+        script.steps.add(() -> assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(() -> context.getBean(Work.class).exclusive("order", this::loseLock)));
+
+        assertRun("loop", INTERRUPTED, SUCCEEDED);
+    }
+
+    @Test
+    void taskThatOutlivesItsLockDoesNotStopTheJob() {
+        script.steps.add(() -> {
+            AtomicReference<Runnable> task = new AtomicReference<>();
+            Runnable write = () -> separately(this::insertInvoice);
+            context.getBean(Work.class)
+                    .exclusive("order", () -> task.set(WorkContext.current().wrap(write)));
+            assertThatExceptionOfType(StaleTokenException.class).isThrownBy(task.get()::run);
+        });
+
+        assertRun("loop", SUCCEEDED);
+    }
+
+    @Test
+    void taskThatFollowsTheRollbackOfAFormerHolderStaysFenced() {
+        AtomicReference<Runnable> task = new AtomicReference<>();
+        Runnable compensate = () -> separately(this::insertInvoice);
+        Runnable order = () -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    task.set(WorkContext.current().wrap(compensate));
+                }
+            });
+            loseLock();
+        };
+        assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(() -> context.getBean(Work.class).exclusive("order", order));
+
+        assertThatExceptionOfType(StaleTokenException.class).isThrownBy(task.get()::run);
+        assertThat(invoices()).isEmpty();
+    }
+
+    @Test
+    void callerWhoseAbortedTransactionHasLostItsLockIsToldSo() {
+        TransactionTemplate caller = transactions();
+        caller.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+
+        assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(() -> caller.executeWithoutResult(
+                        status -> context.getBean(Work.class).exclusive("order", () -> {
+                            loseLock();
+                            loseConnection();
+                        })));
     }
 
     @Test
@@ -386,6 +473,17 @@ abstract class RunOutcomeContract {
     }
 
     @Test
+    void transactionOfAnotherManagerDoesNotHideAFinishedOne() {
+        JdbcTransactionManager other = new JdbcTransactionManager(new DelegatingDataSource(database));
+        Fencing.listenTo("other", other);
+        Runnable listener = () -> context.getBean(Work.class).exclusive("stock", this::insertInvoice);
+
+        assertThatExceptionOfType(IllegalTransactionStateException.class)
+                .isThrownBy(() -> new TransactionTemplate(other).executeWithoutResult(outer -> afterCommit(listener)))
+                .withMessageContaining("finished transaction");
+    }
+
+    @Test
     void transactionsOfAFencedMethodAreNewAfterACommit() {
         Work work = context.getBean(Work.class);
 
@@ -438,6 +536,24 @@ abstract class RunOutcomeContract {
     private void handOver() {
         AdmittedWork work = WorkContext.current().values(AdmittedWork.class).get(0);
         CompletableFuture<Boolean> unused = work.renewal().renew(leadership().fencingToken());
+    }
+
+    private void stopAtHandover() {
+        handOver();
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> !leadership().isLeader());
+    }
+
+    private void loseLock() {
+        Grant lock = Grant.current().stream()
+                .filter(grant -> grant.resource.kind() == Resource.Kind.LOCK)
+                .findAny()
+                .orElseThrow();
+        context.getBean(Coordinator.class)
+                .releaseLock("order", lock.token, Duration.ofSeconds(10))
+                .join();
+        await().pollInterval(Duration.ofMillis(5)).until(() -> !lock.isHeld());
     }
 
     private void loseConnection() {
@@ -535,6 +651,11 @@ abstract class RunOutcomeContract {
         }
     }
 
+    static class Ledger {
+
+        void book() {}
+    }
+
     static class Jobs {
 
         private final Script script;
@@ -576,6 +697,15 @@ abstract class RunOutcomeContract {
             script.work();
         }
 
+        @LeaderOnly(job = "reactive", rerunInterrupted = true)
+        @Scheduled(cron = RARELY)
+        Mono<Boolean> reactive() {
+            return Mono.fromCallable(() -> {
+                script.work();
+                return true;
+            });
+        }
+
         @RunOnce(value = "seed", fenced = true, waitFor = "1m")
         @Transactional
         void seed() throws Exception {
@@ -590,6 +720,12 @@ abstract class RunOutcomeContract {
     @EnableScheduling
     @EnableResilientMethods(proxyTargetClass = true)
     static class Application {
+
+        @Bean
+        @LeadershipScope
+        Ledger ledger() {
+            return new Ledger();
+        }
 
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

@@ -24,8 +24,9 @@ import org.springframework.util.ClassUtils;
 /** Beans whose type mentions a class of a library that the application does not have. */
 class MissingClassTests {
 
-    private final ApplicationContextRunner contextRunner =
-            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(OmniPaxosAutoConfiguration.class));
+    private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(OmniPaxosAutoConfiguration.class))
+            .withPropertyValues("omnipaxos.storage.type=memory");
 
     @ParameterizedTest
     @ValueSource(classes = {Unrelated.class, HeirOfUnrelated.class, WithTypeArgument.class})

@@ -5,13 +5,14 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.ServiceLog;
@@ -245,10 +246,15 @@ final class SimulatedNode implements Leadership {
 
     /** Reports the work to its run, as the guard does for a method. */
     static void asMethod(Runnable work) {
-        RunProgress.CURRENT.get().enter(() -> {
-            work.run();
-            return null;
-        });
+        RunProgress progress = WorkContext.current().values(RunProgress.class).get(0);
+        try {
+            progress.enter(() -> {
+                work.run();
+                return null;
+            });
+        } finally {
+            progress.workEnded();
+        }
     }
 
     /** As Spring does when it destroys a bean. */

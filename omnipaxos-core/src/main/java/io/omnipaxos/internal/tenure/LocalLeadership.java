@@ -254,11 +254,16 @@ public final class LocalLeadership implements Leadership {
 
     @Override
     public boolean isLeader() {
-        boolean leads = admissions.usableLease() != null;
+        boolean leads = admitsWork();
         if (!leads) {
             admissions.noteDenial();
         }
         return leads;
+    }
+
+    /** As {@link #isLeader}, for a report. The calling thread's work does not count as told to stop. */
+    public boolean admitsWork() {
+        return admissions.usableLease() != null;
     }
 
     @Override
