@@ -51,6 +51,7 @@ final class FencedDatabase {
     private final OpenTransactions openTransactions = new OpenTransactions();
     private final LockedRows lockedRows = new LockedRows();
     private final AtomicBoolean tagsSessions = new AtomicBoolean(true);
+    private final SessionNames sessionNames = new SessionNames();
     private final SideConnections sideConnections = new SideConnections();
     private final AtomicLong lockRaises = new AtomicLong();
 
@@ -94,6 +95,10 @@ final class FencedDatabase {
 
     DataSource dataSource() {
         return dataSource;
+    }
+
+    SessionNames sessionNames() {
+        return sessionNames;
     }
 
     SessionTags newTags() {
@@ -152,7 +157,7 @@ final class FencedDatabase {
                     throw StaleGrantException.ended(grant.resource, grant.token);
                 }
                 try {
-                    return execute(settings, busy, rows -> raise(grant, new NonBlockingRows(rows, grant, lockedRows)));
+                    return execute(settings, busy, rows -> raise(grant, rows));
                 } catch (LockedException locked) {
                     lockedRows.await(grant, locked, start, mayHoldConnection());
                 }
@@ -173,7 +178,11 @@ final class FencedDatabase {
         }
     }
 
-    private Mark raise(Grant grant, FenceRows rows) throws SQLException {
+    private Mark raise(Grant grant, JdbcRows table) throws SQLException {
+        if (grant.run != null) {
+            sessionNames.prepare(table);
+        }
+        FenceRows rows = new NonBlockingRows(table, grant, lockedRows);
         if (grant.databases.add(this) && grant.resource.kind() == Resource.Kind.LOCK) {
             sweepIfDue(rows, grant.settings);
         }

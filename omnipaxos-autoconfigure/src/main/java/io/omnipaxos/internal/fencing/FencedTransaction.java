@@ -105,8 +105,19 @@ final class FencedTransaction {
 
     /** A lazy proxy would take its connection from the pool earlier than the application needs it. */
     private void tagUnlessLazy() {
-        if (!fences.isEmpty() && (own != null || !(connection() instanceof ConnectionProxy))) {
-            tag();
+        if (fences.isEmpty() || (own == null && connection() instanceof ConnectionProxy)) {
+            return;
+        }
+        tag();
+        Grant first = fences.get(0).grant();
+        try {
+            if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().run != null)) {
+                database()
+                        .sessionNames()
+                        .add(rows(first), fences.stream().map(Fence::mark).toList());
+            }
+        } catch (SQLException closed) {
+            // The next statement reports it.
         }
     }
 

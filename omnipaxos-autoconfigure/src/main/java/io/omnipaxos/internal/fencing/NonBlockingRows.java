@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The rows as the raise and the sweep of one grant use them. A row that another transaction has locked is not written, and the
- * transactions that verify an older mark are ended where {@link SessionTags} identify them.
+ * transactions that verify an older mark are ended where {@link SessionTags} or {@link SessionNames} identify them.
  */
 record NonBlockingRows(JdbcRows rows, Grant grant, LockedRows locks) implements FenceRows {
 
@@ -78,12 +78,20 @@ record NonBlockingRows(JdbcRows rows, Grant grant, LockedRows locks) implements 
 
     /** A lower token on the row of a grant that is held belongs to a grant that has ended. */
     private void endTransactionsOf(Mark former) {
-        if (former.token() < grant.token && grant.isHeld() && SessionTags.endSessions(rows, former)) {
+        if (former.token() < grant.token && grant.isHeld() && endSessions(former)) {
             LOGGER.warn(
                     "Ended a database session in which the former holder of '{}' with token {} had left a transaction open",
                     grant.resource,
                     former.token());
         }
+    }
+
+    private boolean endSessions(Mark former) {
+        return switch (rows.dialect()) {
+            case POSTGRESQL -> SessionNames.endSessions(rows, former);
+            case MYSQL -> SessionTags.endSessions(rows, former);
+            case H2 -> false;
+        };
     }
 
     @Override

@@ -126,9 +126,6 @@ final class SessionTags implements TransactionSynchronization {
 
     /** Ends the sessions whose transactions verify a mark, and returns whether there were any. */
     static boolean endSessions(JdbcRows rows, Mark mark) {
-        if (rows.dialect() != SqlDialect.MYSQL) {
-            return false;
-        }
         try {
             List<Long> sessions = rows.query(
                     "SELECT id FROM information_schema.processlist WHERE IS_USED_LOCK(CONCAT(?, id)) = id",

@@ -10,8 +10,10 @@
  *   <li>{@code resource_id}, the first part of the key: the SHA-256 of {@code <cluster-id>:<kind>:<name>} in UTF-16BE,
  *       as lower-case hexadecimal.
  *   <li>{@code scheduled_time}, the second part: for a job, a time whose transaction has committed, in epoch
- *       milliseconds; otherwise 0.
- *   <li>{@code cluster_id}: the value of {@code omnipaxos.cluster-id}.
+ *       milliseconds; otherwise 0. A value below -2<sup>62</sup> marks the beginning of a run's transaction, which deletes it
+ *       before its commit.
+ *   <li>{@code cluster_id}: the value of {@code omnipaxos.cluster-id}. Tests append {@code .test}, and a single node with in-memory
+ *       storage appends {@code .memory} in all rows but its times.
  *   <li>{@code resource_kind}: {@code leader}, {@code name}, {@code lock} or {@code job}.
  *   <li>{@code resource_name}: the name, key or job, for operators only, and empty for the leader. It has up to 255
  *       characters, with Java's Unicode escapes for all but printable ASCII.
@@ -20,7 +22,7 @@
  * </ul>
  *
  * <p>There is a row for the leader, each name, each job and each lock in use, and one for each run that a job's record
- * still lists, usually eleven. A job's row fences its earlier runs when it moves to another leadership. A key has only
+ * still lists, usually eleven; {@link io.omnipaxos.internal.fencing.StoredTimes} has the rule. A job's row fences its earlier runs when it moves to another leadership. A key has only
  * the row of its name and those of its runs, which are deleted with its record; behind a routing data source, only in
  * the default database.
  *
@@ -33,11 +35,13 @@
  * <p>Each transaction takes one query before it and one within it. A new leader adds an update, and each lock an insert
  * and a delete. A job doubles the two queries, because it also checks a row of its own, and adds two queries, an insert
  * and a delete for each run. On PostgreSQL, a run has two more queries for
- * {@linkplain io.omnipaxos.internal.fencing.RowAddresses serializable transactions}, and five more statements if it is one.
+ * {@linkplain io.omnipaxos.internal.fencing.RowAddresses serializable transactions}, and five more statements if it is one. Each
+ * of its transactions also sets its {@linkplain io.omnipaxos.internal.fencing.SessionNames name}. On the other databases, a run has three
+ * more statements for its marker.
  *
  * <p>On MariaDB and MySQL, each transaction also takes and releases its {@linkplain io.omnipaxos.internal.fencing.SessionTags tags},
  * in two statements that touch no table. On PostgreSQL, the idle timeout is part of the verification and costs nothing. Replacing a
- * former holder's mark takes one more query, and for a job on MariaDB and MySQL two.
+ * former holder's mark takes one more query, and for a job two.
  *
  * <h2>Limits on waiting</h2>
  *
@@ -59,8 +63,7 @@
  * <p>An application with fenced methods checks the table and its primary key at startup, after Flyway and Liquibase.
  * The databases of a routing data source are checked at their first use. Tokens of a deleted log refuse all
  * transactions, but with in-memory storage and in the test kit, the holder replaces them itself. A method that runs
- * without any transaction warns once; with {@code all-methods}, only if its class has a field such as a
- * {@code JdbcTemplate} or {@code JdbcClient}.
+ * without any transaction warns once, if its code writes outside one.
  */
 @NullMarked
 package io.omnipaxos.internal.fencing;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.fixtures.MariaDbServer;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,19 +28,6 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
     @Override
     String slowSessions() {
         return "select count(*) from information_schema.processlist where info like 'select benchmark%'";
-    }
-
-    @Test
-    void rerunEndsTheTransactionOfAPausedFormerHolder() {
-        assertThatExceptionOfType(RuntimeException.class)
-                .isThrownBy(() -> job("bill", new AtomicBoolean(), () -> {
-                    increment();
-                    elect();
-                    elsewhere(() -> job("bill", new AtomicBoolean(), this::increment))
-                            .join();
-                }));
-
-        assertThat(amount()).isOne();
     }
 
     @Test

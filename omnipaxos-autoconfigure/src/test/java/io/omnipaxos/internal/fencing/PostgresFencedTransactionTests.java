@@ -51,6 +51,20 @@ class PostgresFencedTransactionTests extends ServerTransactionContract {
     }
 
     @Test
+    void nameOfARunEndsWithItsTransaction() {
+        String show = "show application_name";
+        String own = jdbc.queryForObject(show, String.class);
+
+        job(
+                "bill",
+                new AtomicBoolean(),
+                () -> assertThat(jdbc.queryForObject(show, String.class)).startsWith(own + " omnipaxos:"));
+
+        assertThat(outside.queryForList("select application_name from pg_stat_activity", String.class))
+                .noneMatch(name -> name.contains("omnipaxos:"));
+    }
+
+    @Test
     void serializableJobSurvivesARewriteOfTheTable() {
         job("earlier", new AtomicBoolean(), () -> {});
 
@@ -69,6 +83,8 @@ class PostgresFencedTransactionTests extends ServerTransactionContract {
         assertThatExceptionOfType(StaleTokenException.class)
                 .isThrownBy(() -> job("bill", new AtomicBoolean(), () -> {
                     jdbc.execute("set transaction isolation level serializable");
+                    // So that the successor cannot end this session.
+                    jdbc.execute("set local application_name = 'other'");
                     elect();
                     elsewhere(() -> job("bill", new AtomicBoolean(), () -> {})).join();
                     increment();

@@ -57,6 +57,19 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
     }
 
     @Test
+    void rerunEndsTheTransactionOfAPausedFormerHolder() {
+        assertThatExceptionOfType(RuntimeException.class)
+                .isThrownBy(() -> job("bill", new AtomicBoolean(), () -> {
+                    increment();
+                    elect();
+                    elsewhere(() -> job("bill", new AtomicBoolean(), this::increment))
+                            .join();
+                }));
+
+        assertThat(amount()).isOne();
+    }
+
+    @Test
     void callersThatWaitForALockedRowLeaveThePoolToOthers() throws SQLException {
         work.fenced(() -> {});
         elect();
