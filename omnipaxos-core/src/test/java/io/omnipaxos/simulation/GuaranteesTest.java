@@ -145,6 +145,12 @@ class GuaranteesTest {
                     "RunSimulationTests",
                     "FaultSuiteTests"),
             tested(
+                    "A run is recorded as succeeded only if",
+                    "The whole table of outcomes, each way of ending a run on three databases, and the application's tables in the fault suite.",
+                    "RunFactsTests",
+                    "H2RunOutcomeTests",
+                    "FaultSuiteTests"),
+            tested(
                     "Every cron time starts",
                     "Under random faults and operator actions.",
                     "JobTimingTests",
@@ -211,6 +217,12 @@ class GuaranteesTest {
                     "FencedTransactionContract",
                     "FencedJpaTests",
                     "FaultSuiteTests"),
+            tested(
+                    "A fenced transaction [ends on the server]",
+                    "In the middle of a statement, behind a silent holder, and beside healthy transactions.",
+                    "PostgresFencedTransactionTests",
+                    "MariaDbFencedTransactionTests",
+                    "OpenTransactionsTests"),
             tested(
                     "A job's own transaction commits at most once",
                     "Commits and their confirmations are lost on a real node, with reruns, retries, requested "

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,8 @@ final class FencedDatabase {
     private static final int IN_TRANSACTION_SECONDS = 30;
 
     private final DataSource dataSource;
+    private final boolean isLazy;
+    private final boolean routesLate;
     private final OpenTransactions openTransactions = new OpenTransactions();
     private final LockedRows lockedRows = new LockedRows();
     private final AtomicBoolean tagsSessions = new AtomicBoolean(true);
@@ -91,10 +94,23 @@ final class FencedDatabase {
 
     FencedDatabase(DataSource dataSource) {
         this.dataSource = dataSource;
+        DataSource target = Pools.behindLazyProxy(dataSource);
+        this.isLazy = target != null;
+        this.routesLate = target != null && !Pools.isUnmodified(target);
     }
 
     DataSource dataSource() {
         return dataSource;
+    }
+
+    /** Whether a transaction takes its connection only for its first statement. */
+    boolean isLazy() {
+        return isLazy;
+    }
+
+    /** Whether the application can still select the database after the transaction has begun. No statement of ours may come first. */
+    boolean routesLate() {
+        return routesLate;
     }
 
     SessionNames sessionNames() {
@@ -107,7 +123,10 @@ final class FencedDatabase {
 
     /** Returns the entry through which the transaction on a connection is aborted. */
     OpenTransactions.Entry abortable(Connection connection, SessionTags tags, FencingSettings settings) {
-        return openTransactions.entry(() -> {
+        // An abort would make the proxy take a connection that is never returned. Only its text shows whether it has
+        // one.
+        BooleanSupplier isConnected = () -> !isLazy || !connection.toString().contains("Lazy Connection proxy");
+        return openTransactions.entry(isConnected, () -> {
             String tag = tags.anyName();
             Aborts.abort(connection);
             if (tag != null) {

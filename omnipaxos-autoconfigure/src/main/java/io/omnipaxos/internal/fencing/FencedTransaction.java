@@ -25,7 +25,6 @@ final class FencedTransaction {
     private final ManagerListener manager;
     private final TransactionExecution execution;
     private final List<Fence> fences = new ArrayList<>();
-    private final Completion completion = new Completion();
 
     private @Nullable ConnectionHolder holder;
     private @Nullable OwnTransaction own;
@@ -105,7 +104,10 @@ final class FencedTransaction {
 
     /** A lazy proxy would take its connection from the pool earlier than the application needs it. */
     private void tagUnlessLazy() {
-        if (fences.isEmpty() || (own == null && connection() instanceof ConnectionProxy)) {
+        if (fences.isEmpty()
+                || !isInnermost()
+                || database().routesLate()
+                || (own == null && (database().isLazy() || connection() instanceof ConnectionProxy))) {
             return;
         }
         tag();
@@ -119,6 +121,12 @@ final class FencedTransaction {
         } catch (SQLException closed) {
             // The next statement reports it.
         }
+    }
+
+    /** Only then do the thread's synchronizations belong to this transaction, and not to one of another manager. */
+    private boolean isInnermost() {
+        List<FencedTransaction> open = ManagerListener.open();
+        return open.indexOf(this) == open.size() - 1;
     }
 
     private SessionTags tags() {
@@ -144,9 +152,12 @@ final class FencedTransaction {
             return;
         }
         if (abortable == null) {
+            if (!isInnermost()) {
+                return;
+            }
             abortable = database().abortable(connection(), tags(), grants.get(0).settings);
+            TransactionSynchronizationManager.registerSynchronization(new Completion());
         }
-        TransactionSynchronizationManager.registerSynchronization(completion);
         for (Grant grant : grants) {
             abortable.watch(grant, isJoined);
         }
@@ -259,7 +270,9 @@ final class FencedTransaction {
         OwnTransaction part = Objects.requireNonNull(own);
         boolean enters = part.claimTime();
         try {
-            part.insertMarker(rows(part.grant));
+            if (!database().routesLate()) {
+                part.insertMarker(rows(part.grant));
+            }
         } catch (SQLException failure) {
             throw translate(failure);
         }
@@ -411,6 +424,11 @@ final class FencedTransaction {
                 reason.initCause(failure);
                 throw RunProgress.refuse(reason);
             }
+        }
+        // The lease may have resumed since the abort.
+        StaleGrantException refusal = abortable == null ? null : abortable.refusal();
+        if (refusal != null) {
+            throw RunProgress.refuse(refusal);
         }
     }
 

@@ -34,6 +34,7 @@ final class Grant {
 
     private final BooleanSupplier held;
     private volatile boolean released;
+    private volatile boolean wasLost;
     private volatile boolean hasTransactions;
 
     Grant(FencingSettings settings, Resource resource, long token, BooleanSupplier held, @Nullable JobRun run) {
@@ -93,7 +94,14 @@ final class Grant {
 
     /** The call of a lock has ended, so tasks that inherited the grant can begin no more transactions. */
     void release() {
+        wasLost = !held.getAsBoolean();
         released = true;
+    }
+
+    /** The end of a lock's call is no loss. A caller's transaction keeps the lock after that, which only the log shows. */
+    boolean isLost(boolean isJoined) {
+        return !isHeld()
+                && (!released || wasLost || (isJoined && settings.hasEnded().test(token)));
     }
 
     boolean isReleased() {
@@ -121,7 +129,7 @@ final class Grant {
         if (run != null && run.isStopped()) {
             return StaleGrantException.stopped(job(run), token);
         }
-        if (isHeld() || (released && !settings.hasEnded().test(token))) {
+        if (!isLost(true)) {
             return null;
         }
         return resource.kind() == Resource.Kind.LOCK

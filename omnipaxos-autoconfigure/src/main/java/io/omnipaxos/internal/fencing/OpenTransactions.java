@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,9 +56,12 @@ final class OpenTransactions {
         };
     }
 
-    /** @param abort ends the transaction on the server, and is never called after a release of the entry has returned */
-    Entry entry(Runnable abort) {
-        return new Entry(abort);
+    /**
+     * @param isConnected whether there is anything to abort yet
+     * @param abort ends the transaction on the server, and is never called after a release of the entry has returned
+     */
+    Entry entry(BooleanSupplier isConnected, Runnable abort) {
+        return new Entry(isConnected, abort);
     }
 
     /** A pool that closes its connections would leave their statements running on the server. */
@@ -109,7 +113,7 @@ final class OpenTransactions {
         @Nullable
         StaleGrantException check(long nowNanos, boolean atOnce) {
             JobRun stopped = grant.run != null && grant.run.isStopped() ? grant.run : null;
-            if (stopped == null && !isLost()) {
+            if (stopped == null && !grant.isLost(isJoined)) {
                 endedAtNanos = null;
                 return null;
             }
@@ -126,24 +130,19 @@ final class OpenTransactions {
                     ? StaleGrantException.stopped(grant.job(stopped), grant.token)
                     : StaleGrantException.ended(grant.resource, grant.token);
         }
-
-        /** The end of a lock's call is no loss. A caller's transaction keeps the lock after that, which only the log shows. */
-        private boolean isLost() {
-            return !grant.isHeld()
-                    && (!grant.isReleased()
-                            || (isJoined && grant.settings.hasEnded().test(grant.token)));
-        }
     }
 
     /** One transaction. A release waits for an abort in progress, so an abort never reaches the next user of the connection. */
     final class Entry {
 
+        private final BooleanSupplier isConnected;
         private final Runnable abort;
         private final Queue<Watch> watches = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean isAborting = new AtomicBoolean();
         private volatile @Nullable StaleGrantException refusal;
 
-        private Entry(Runnable abort) {
+        private Entry(BooleanSupplier isConnected, Runnable abort) {
+            this.isConnected = isConnected;
             this.abort = abort;
         }
 
@@ -186,7 +185,7 @@ final class OpenTransactions {
         }
 
         private synchronized void abort(Grant grant, StaleGrantException reason) {
-            if (!open.remove(this)) {
+            if (!isConnected.getAsBoolean() || !open.remove(this)) {
                 isAborting.set(false);
                 return;
             }

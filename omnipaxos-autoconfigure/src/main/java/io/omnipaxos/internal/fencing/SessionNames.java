@@ -2,6 +2,7 @@ package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ final class SessionNames {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
 
+    private static final Duration MAX_AGE = Duration.ofSeconds(1);
     private static final int MAX_LENGTH = 63;
 
     /** Those of the leadership and of the job. */
@@ -27,15 +29,19 @@ final class SessionNames {
     private volatile @Nullable Server server;
 
     /** A name begins the transaction before the job's first statement, which an idle timeout might not survive. */
-    private record Server(String applicationName, boolean endsIdleTransactions) {}
+    private record Server(String applicationName, boolean endsIdleTransactions, long readAtNanos) {}
 
-    /** Reads the settings of the server once. Must run outside a transaction. */
+    /** Reads the settings of the server, unless that was just done. Must run outside a transaction. */
     void prepare(JdbcRows rows) throws SQLException {
-        if (server == null && rows.dialect() == SqlDialect.POSTGRESQL) {
+        Server known = server;
+        if ((known == null || System.nanoTime() - known.readAtNanos() > MAX_AGE.toNanos())
+                && rows.dialect() == SqlDialect.POSTGRESQL) {
             server = rows.query(
                             "SELECT current_setting('application_name'), current_setting('idle_in_transaction_session_timeout')",
                             row -> new Server(
-                                    row.getString(1).replaceAll("[^\\w .:/@-]", "_"), !"0".equals(row.getString(2))))
+                                    row.getString(1).replaceAll("[^\\w .:/@-]", "_"),
+                                    !"0".equals(row.getString(2)),
+                                    System.nanoTime()))
                     .get(0);
         }
     }

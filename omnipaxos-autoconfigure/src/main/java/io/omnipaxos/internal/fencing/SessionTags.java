@@ -107,7 +107,11 @@ final class SessionTags implements TransactionSynchronization {
                 }
                 own = new JdbcRows(physical, own.dialect(), own.table(), own.timeoutSeconds());
             }
-            own.update("DO " + String.join(", ", Collections.nCopies(held.length, "RELEASE_LOCK(?)")), held);
+            // As a query, because MySQL's driver refuses other statements on a read-only connection.
+            own.query(
+                    "SELECT " + String.join(", ", Collections.nCopies(held.length, "RELEASE_LOCK(?)")),
+                    row -> true,
+                    held);
         } catch (SQLException failure) {
             LOGGER.debug("Could not release the tags of a fenced transaction", failure);
         }

@@ -65,6 +65,13 @@ public final class Pools {
                 action + ", or add a data source with @OmniPaxosDataSource.")));
     }
 
+    /** Returns the target of the lazy proxy in a data source, or null if it has none. */
+    public static @Nullable DataSource behindLazyProxy(DataSource dataSource) {
+        return unwrap(dataSource, LazyConnectionDataSourceProxy.class.getName()) instanceof DelegatingDataSource lazy
+                ? lazy.getTargetDataSource()
+                : null;
+    }
+
     /** Returns whether no proxy can change the connections on their way from the pool. */
     public static boolean isUnmodified(DataSource dataSource) {
         if (dataSource instanceof LazyConnectionDataSourceProxy

@@ -3,7 +3,9 @@ package io.omnipaxos.internal.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.MariaDbServer;
+import io.omnipaxos.spring.FakeLeadership;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,6 +42,24 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
                     throw new ArithmeticException();
                 }));
         assertThat(taggedSessions()).isZero();
+    }
+
+    @Test
+    void tagOfAReadOnlyTransactionEndsWithMySqlsDriver() {
+        try (HikariDataSource other = new HikariDataSource()) {
+            other.setJdbcUrl(url().replace("jdbc:mariadb", "jdbc:mysql") + "&useLocalSessionState=true");
+            other.setMaximumPoolSize(1);
+            Applications.on(other, new FakeLeadership().lead(tokens.get()))
+                    .withBean(FakeLocks.class)
+                    .withBean(Work.class)
+                    .run(application -> {
+                        application
+                                .getBean(Work.class)
+                                .readOnly(() -> assertThat(taggedSessions()).isOne());
+
+                        assertThat(taggedSessions()).isZero();
+                    });
+        }
     }
 
     private long taggedSessions() {

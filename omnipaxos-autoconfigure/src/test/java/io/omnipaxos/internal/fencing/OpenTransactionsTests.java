@@ -15,7 +15,7 @@ class OpenTransactionsTests {
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private final AtomicInteger aborts = new AtomicInteger();
     private final OpenTransactions open = new OpenTransactions(task -> {}, Runnable::run);
-    private final OpenTransactions.Entry entry = open.entry(aborts::incrementAndGet);
+    private final OpenTransactions.Entry entry = open.entry(() -> true, aborts::incrementAndGet);
 
     @AfterEach
     void release() {
@@ -45,6 +45,18 @@ class OpenTransactionsTests {
         hasEnded.set(true);
 
         assertThat(abortsAt(200, 201)).isOne();
+    }
+
+    @Test
+    void lazyConnectionIsAbortedOnceItHasATarget() {
+        AtomicBoolean isConnected = new AtomicBoolean();
+        open.entry(isConnected::get, aborts::incrementAndGet).watch(grant(Resource.Kind.LOCK), false);
+        held.set(false);
+        assertThat(abortsAt(0, 100)).isZero();
+
+        isConnected.set(true);
+
+        assertThat(abortsAt(101, 102)).isOne();
     }
 
     @Test

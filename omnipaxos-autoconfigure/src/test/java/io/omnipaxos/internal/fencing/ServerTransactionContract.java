@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LockLostException;
 import java.sql.Connection;
@@ -16,14 +17,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.QueryTimeoutException;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
 /** What a database server adds: a transaction there can outlive its holder. */
@@ -161,6 +166,38 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
         assertEndsOnTheServer(call, RuntimeException.class);
     }
 
+    @Test
+    void lostLockEndsTheTransactionOfATaskAfterItsCall() {
+        AtomicReference<CompletableFuture<Boolean>> task = new AtomicReference<>();
+        assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(() -> work.exclusive("order", () -> {
+                    task.set(work.async(this::incrementSlowly));
+                    awaitSlowSessions(1);
+                    context.getBean(FakeLocks.class).releaseByForce("order");
+                }));
+
+        assertEndsOnTheServer(task.get().thenAccept(unused -> {}), LockLostException.class);
+    }
+
+    @Test
+    void transactionOfAnotherManagerDoesNotEndTheWatchOfTheOuterOne() {
+        JdbcTransactionManager other = new JdbcTransactionManager(new DelegatingDataSource(pool));
+        Fencing.listenTo("other", other);
+        TransactionTemplate inner = new TransactionTemplate(other);
+        inner.setIsolationLevel(Connection.TRANSACTION_READ_COMMITTED);
+        CompletableFuture<Void> call =
+                elsewhere(() -> work.withoutTransaction(() -> inCallersTransaction(() -> work.exclusive("order", () -> {
+                    inner.executeWithoutResult(status -> work.exclusive("inner", () -> {}));
+                    incrementSlowly();
+                }))));
+        awaitSlowSessions(1);
+
+        context.getBean(FakeLocks.class).releaseByForce("order");
+
+        assertEndsOnTheServer(call, LockLostException.class);
+        Fencing.close("other", other);
+    }
+
     /** The lock's transaction is younger, so its abort shows that the older ones were checked for long enough. */
     @Test
     void transactionsOfOtherGrantsAndOfFinishedCallsAreNotEnded() {
@@ -235,14 +272,18 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
 
     /** Runs the body in the own transaction of a keyed job, under the current token. */
     void job(String name, AtomicBoolean stopped, Runnable body) {
+        job(context.getBean(Fencing.class), leadership, tokens.get(), name, stopped, body);
+    }
+
+    static void job(
+            Fencing fencing, Leadership leadership, long token, String name, AtomicBoolean stopped, Runnable body) {
         RunProgress progress = new RunProgress(WorkContext.current());
         try {
-            context.getBean(Fencing.class)
-                    .ofHandler(name, Runnable.class, ClassUtils.getMethod(Runnable.class, "run"), true, true)
+            fencing.ofHandler(name, Runnable.class, ClassUtils.getMethod(Runnable.class, "run"), true, true)
                     .proceed(
                             "key",
                             leadership,
-                            tokens.get(),
+                            token,
                             new Run(name, stopped, progress),
                             () -> progress.enter(() -> {
                                 body.run();
