@@ -218,7 +218,7 @@ class GuaranteesTest {
                     "FencedJpaTests",
                     "FaultSuiteTests"),
             tested(
-                    "A fenced transaction [ends on the server]",
+                    "A fenced transaction ends on the server",
                     "In the middle of a statement, behind a silent holder, and beside healthy transactions.",
                     "PostgresFencedTransactionTests",
                     "MariaDbFencedTransactionTests",
