@@ -54,6 +54,14 @@ public interface Leadership {
     }
 
     /**
+     * Returns the state of the leadership with this token. Unlike {@link #holdsLease}, it tells an outage, after which the
+     * leadership may continue, from its end. Calling it has no effect on the outcome of a job's run.
+     */
+    default LeaseState leaseState(long fencingToken) {
+        return holdsLease(fencingToken) ? LeaseState.HELD : LeaseState.ENDED;
+    }
+
+    /**
      * Runs work if this node is the leader. A handover waits for the work, up to the drain timeout.
      *
      * @param work receives the fencing token, which it should send with every write

@@ -1,6 +1,7 @@
 package io.omnipaxos.lock;
 
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.LeaseState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -43,8 +44,16 @@ public interface FencedLock extends AutoCloseable {
     /**
      * Returns whether the lock is held at this instant. Each call compares the session's lease with the clock. If an
      * operator releases the lock, the result becomes false before another holder gets it.
+     *
+     * <p>False is final: a {@linkplain LeaseState#SUSPENDED suspended} lock that has returned it is not held again. Its key stays
+     * taken until the lock is released or its session ends.
      */
     boolean isHeld();
+
+    /** Returns the state of this acquisition. Unlike {@link #isHeld()}, calling it does not end a suspended lock. */
+    default LeaseState leaseState() {
+        return isHeld() ? LeaseState.HELD : LeaseState.ENDED;
+    }
 
     /**
      * Binds the lock to the calling thread, until that thread closes the scope. Writes to replicated maps and other appends
