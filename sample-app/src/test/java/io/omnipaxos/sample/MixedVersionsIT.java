@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,8 +29,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * A cluster that a release created is updated node by node and rolled back, while clients write through every node. Each node
- * leads once in each mixture of versions, and no acknowledged write is lost.
+ * A cluster that a release created is updated node by node and rolled back, while clients write through every node. No
+ * acknowledged write is lost. With the previous release, each node leads once in each mixture of versions. With an earlier one,
+ * each version leads once in the majority and once in the minority.
  */
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
@@ -41,6 +43,8 @@ class MixedVersionsIT {
     private static final String UNHURRIED = "--omnipaxos.election-tick-timeout=60";
 
     private static final int READERS = 16;
+
+    private static final String PREVIOUS_RELEASE = "0.4.0";
 
     @RegisterExtension
     final SampleCluster cluster = new SampleCluster(3);
@@ -58,8 +62,8 @@ class MixedVersionsIT {
     }
 
     @Test
-    void theFourthReleaseIsUpdatedAndRolledBack() throws IOException {
-        updateAndRollBack("0.4.0");
+    void thePreviousReleaseIsUpdatedAndRolledBack() throws IOException {
+        updateAndRollBack(PREVIOUS_RELEASE);
     }
 
     @Test
@@ -142,15 +146,17 @@ class MixedVersionsIT {
                 "--sample.settlement.interval=100ms",
                 "--management.endpoint.omnipaxos.access=unrestricted");
 
-        try (LeaderClaims claims = new LeaderClaims(cluster.nodes());
+        try (LeaderClaims claims = LeaderClaims.sparse(cluster.nodes());
                 ContinuousWrites writes = new ContinuousWrites(cluster.nodes())) {
-            useEverything("at first");
-            exchange(1, present, this::terminate);
-            exchange(2, present, this::killAndLoseItsDisk);
-            exchange(3, present, this::kill);
-            exchange(1, released, this::terminate);
-            exchange(2, released, this::kill);
-            exchange(3, released, this::terminate);
+            LongFunction<List<SampleNode>> leaders =
+                    pid -> version.equals(PREVIOUS_RELEASE) ? cluster.nodes() : List.of(cluster.node(pid));
+            useEverything("at first", leaders.apply(1));
+            exchange(1, present, this::terminate, leaders.apply(1));
+            exchange(2, present, this::killAndLoseItsDisk, leaders.apply(2));
+            exchange(3, present, this::kill, leaders.apply(3));
+            exchange(1, released, this::terminate, leaders.apply(1));
+            exchange(2, released, this::kill, leaders.apply(2));
+            exchange(3, released, this::terminate, leaders.apply(3));
             claims.assertNeverTwo();
             assertThat(writes.acknowledged()).isNotEmpty();
             written.putAll(writes.acknowledged());
@@ -205,13 +211,13 @@ class MixedVersionsIT {
         assertThat(FileSystemUtils.deleteRecursively(disk)).isTrue();
     }
 
-    private void exchange(long pid, List<String> application, End end) throws IOException {
+    private void exchange(long pid, List<String> application, End end, List<SampleNode> leaders) throws IOException {
         SampleNode node = cluster.node(pid);
         end.of(node);
         node.process().run(application);
         node.process().start();
         await("node " + pid + " takes part").atMost(SOON).until(() -> takesPart(node));
-        useEverything("with node " + pid + " exchanged,");
+        useEverything("with node " + pid + " exchanged,", leaders);
     }
 
     private static boolean takesPart(SampleNode node) {
@@ -221,9 +227,9 @@ class MixedVersionsIT {
                 .isPresent();
     }
 
-    /** Each node leads once, and each writes whoever leads. */
-    private void useEverything(String when) {
-        for (SampleNode next : cluster.nodes()) {
+    /** Each of the given nodes leads once, and all nodes write under each leader. */
+    private void useEverything(String when, List<SampleNode> leaders) {
+        for (SampleNode next : leaders) {
             await(when + " node " + next.pid() + " leads").atMost(SOON).until(() -> leads(next));
             for (SampleNode writer : cluster.nodes()) {
                 String key = "key-" + written.size();

@@ -45,7 +45,7 @@ class RecoveryIT {
     void growsFromOneNodeWithData() {
         runAlone(1, "old");
 
-        try (LeaderClaims claims = new LeaderClaims(cluster.nodes())) {
+        try (LeaderClaims claims = LeaderClaims.sparse(cluster.nodes())) {
             startInOrder(List.of(2, 3, 1), NEVER);
             awaitAllVoting();
 
@@ -89,7 +89,7 @@ class RecoveryIT {
             loseDisk(node.pid());
         }
 
-        try (LeaderClaims claims = new LeaderClaims(cluster.nodes())) {
+        try (LeaderClaims claims = LeaderClaims.sparse(cluster.nodes())) {
             startInOrder(List.of(3, 2, 1), restore);
             awaitAllVoting();
             assertStored(acknowledged);
@@ -110,7 +110,7 @@ class RecoveryIT {
     @Test
     void recoversFromOneOfThreeDisksInEveryStartOrder() throws Exception {
         cluster.nodes().forEach(node -> node.process().start());
-        try (LeaderClaims claims = new LeaderClaims(cluster.nodes())) {
+        try (LeaderClaims claims = LeaderClaims.sparse(cluster.nodes())) {
             for (int survivor = 1; survivor <= 3; survivor++) {
                 long token = loseAllDisksExcept(survivor, "round " + survivor);
                 startInOrder(List.of(1, 2, 3), stopForRecovery(survivor));

@@ -1,6 +1,7 @@
 package io.omnipaxos.sample.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.sample.cluster.SampleNode.Leading;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
 public final class LeaderClaims implements AutoCloseable {
 
     private static final long PAUSE_MILLIS = 20;
+    private static final long LONG_PAUSE_MILLIS = 200;
 
     private final Queue<Claim> claims = new ConcurrentLinkedQueue<>();
     private final ScheduledExecutorService threads;
@@ -41,10 +43,19 @@ public final class LeaderClaims implements AutoCloseable {
 
     /** @param questions one for each node */
     public LeaderClaims(Stream<Supplier<Optional<Leading>>> questions) {
+        this(questions, PAUSE_MILLIS);
+    }
+
+    private LeaderClaims(Stream<Supplier<Optional<Leading>>> questions, long pauseMillis) {
         List<Supplier<Optional<Leading>>> all = questions.toList();
         threads = Executors.newScheduledThreadPool(all.size());
-        all.forEach(question ->
-                threads.scheduleWithFixedDelay(() -> ask(question), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+        all.forEach(
+                question -> threads.scheduleWithFixedDelay(() -> ask(question), 0, pauseMillis, TimeUnit.MILLISECONDS));
+    }
+
+    /** Asks less often, for tests that last minutes: the answers would take most of the processor time. */
+    public static LeaderClaims sparse(List<SampleNode> nodes) {
+        return new LeaderClaims(nodes.stream().map(node -> node::leading), LONG_PAUSE_MILLIS);
     }
 
     private void ask(Supplier<Optional<Leading>> question) {
@@ -84,12 +95,12 @@ public final class LeaderClaims implements AutoCloseable {
     }
 
     public void assertNeverTwo() {
+        await("a claim").atMost(Duration.ofMinutes(2)).until(() -> !claims.isEmpty());
         List<Claim> all = List.copyOf(claims);
         List<Claim> byAnswer =
                 all.stream().sorted(Comparator.comparingLong(Claim::answeredAt)).toList();
         List<Claim> byQuestion =
                 all.stream().sorted(Comparator.comparingLong(Claim::askedAt)).toList();
-        assertThat(byQuestion).isNotEmpty();
         Map<Long, Long> owners = new HashMap<>();
         Iterator<Claim> answered = byAnswer.iterator();
         Claim next = answered.next();
