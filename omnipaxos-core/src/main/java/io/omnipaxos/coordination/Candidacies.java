@@ -62,6 +62,10 @@ final class Candidacies {
         admitting = false;
     }
 
+    boolean isStopping() {
+        return !admitting;
+    }
+
     // Each of the following four returns whether it has changed anything.
 
     boolean setLastResort(boolean isLastResort) {

@@ -292,7 +292,7 @@ public final class Coordinator implements SessionService {
             if (!released.isDone()) {
                 NodeSettings node = current.node;
                 long limit = Math.max(
-                                node.drainTimeout().toNanos(),
+                                node.shutdownDrainTimeout().toNanos(),
                                 node.revokeTimeout().toNanos())
                         + node.electionTimeout().toNanos();
                 Future<?> unused = current.later(limit, () -> current.complete(released));

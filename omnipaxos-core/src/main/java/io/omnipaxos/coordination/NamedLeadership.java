@@ -76,7 +76,8 @@ final class NamedLeadership implements Grantor {
                 task -> attachment.pool().execute(task),
                 internal ? UNOBSERVED : attachment.log.observer(),
                 (kind, event) -> {},
-                NodeDirectory.of(attachment.host)));
+                NodeDirectory.of(attachment.host),
+                names.candidacies::isStopping));
     }
 
     private synchronized void callInOrder(Attachment attachment, Runnable call) {

@@ -27,6 +27,7 @@ import java.time.Duration;
  * @param interruptsOnLoss whether the threads of running leader-only work are interrupted where the lease is lost before
  *     the work has ended; otherwise only the fencing token protects what it still writes
  * @param bootstrap how the node creates a cluster
+ * @param shutdownDrainTimeout replaces the drain timeout when the node shuts down
  */
 public record NodeSettings(
         String clusterId,
@@ -45,7 +46,8 @@ public record NodeSettings(
         long snapshotEntries,
         long snapshotBytes,
         boolean interruptsOnLoss,
-        BootstrapSettings bootstrap) {
+        BootstrapSettings bootstrap,
+        Duration shutdownDrainTimeout) {
 
     private static final int HEARTBEATS_PER_LEASE = 5;
 
@@ -83,6 +85,46 @@ public record NodeSettings(
                     + tickInterval + ": three heartbeats and a tick take " + missed + " and must be less than "
                     + Duration.ofNanos(held) + "; use shorter ticks or a longer lease");
         }
+    }
+
+    /** Creates settings in which a shutdown has the same drain timeout as other handovers. */
+    public NodeSettings(
+            String clusterId,
+            long pid,
+            ClusterConfiguration configuration,
+            int priority,
+            Duration tickInterval,
+            int electionTicks,
+            int resendTicks,
+            Duration leaseDuration,
+            double maxClockDrift,
+            Duration drainTimeout,
+            Duration revokeTimeout,
+            Duration appendTimeout,
+            int maxMessageBytes,
+            long snapshotEntries,
+            long snapshotBytes,
+            boolean interruptsOnLoss,
+            BootstrapSettings bootstrap) {
+        this(
+                clusterId,
+                pid,
+                configuration,
+                priority,
+                tickInterval,
+                electionTicks,
+                resendTicks,
+                leaseDuration,
+                maxClockDrift,
+                drainTimeout,
+                revokeTimeout,
+                appendTimeout,
+                maxMessageBytes,
+                snapshotEntries,
+                snapshotBytes,
+                interruptsOnLoss,
+                bootstrap,
+                drainTimeout);
     }
 
     /** Creates settings with the default bootstrap. */
@@ -191,6 +233,7 @@ public record NodeSettings(
         private long snapshotBytes;
         private boolean interruptsOnLoss;
         private BootstrapSettings bootstrap;
+        private Duration shutdownDrainTimeout;
 
         private Builder(NodeSettings settings) {
             clusterId = settings.clusterId;
@@ -210,6 +253,7 @@ public record NodeSettings(
             snapshotBytes = settings.snapshotBytes;
             interruptsOnLoss = settings.interruptsOnLoss;
             bootstrap = settings.bootstrap;
+            shutdownDrainTimeout = settings.shutdownDrainTimeout;
         }
 
         public Builder configuration(ClusterConfiguration other) {
@@ -240,8 +284,15 @@ public record NodeSettings(
             return this;
         }
 
+        /** Sets the drain timeout of all handovers, including that of a shutdown. */
         public Builder drainTimeout(Duration other) {
             drainTimeout = other;
+            return shutdownDrainTimeout(other);
+        }
+
+        /** Sets the drain timeout of a shutdown. Call this after {@link #drainTimeout}. */
+        public Builder shutdownDrainTimeout(Duration other) {
+            shutdownDrainTimeout = other;
             return this;
         }
 
@@ -294,7 +345,8 @@ public record NodeSettings(
                     snapshotEntries,
                     snapshotBytes,
                     interruptsOnLoss,
-                    bootstrap);
+                    bootstrap,
+                    shutdownDrainTimeout);
         }
     }
 }

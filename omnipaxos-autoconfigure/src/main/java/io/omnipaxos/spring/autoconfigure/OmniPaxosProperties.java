@@ -615,7 +615,8 @@ public record OmniPaxosProperties(
     /**
      * Planned leadership handovers.
      *
-     * @param drainTimeout Maximum time to wait for running leader-only work to finish.
+     * @param drainTimeout Maximum time to wait for running leader-only work to finish. Unless it is set, a shutdown waits for nearly
+     *     spring.lifecycle.timeout-per-shutdown-phase.
      */
     public record Handover(@DefaultValue("10s") Duration drainTimeout) {}
 

@@ -15,6 +15,7 @@ import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.scheduling.KeyedJobs;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -41,6 +42,9 @@ public final class ShutdownBudget {
     private static final String PHASE_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
     private static final Duration DEFAULT_PHASE_TIMEOUT = Duration.ofSeconds(30);
 
+    /** The end of the phase that is kept for the release of the lease, before the process may be killed. */
+    private static final Duration RELEASE_TIME = Duration.ofSeconds(2);
+
     private static final String DRAIN_TIMEOUT = "omnipaxos.handover.drain-timeout";
     private static final String REVOKE_TIMEOUT = "omnipaxos.callback.revoke-timeout";
 
@@ -53,11 +57,21 @@ public final class ShutdownBudget {
 
     private ShutdownBudget() {}
 
+    /** Fits the timeouts that are not set to the phase. Work then has nearly as long to finish as Spring gives other work. */
+    public static NodeSettings fit(NodeSettings node, Duration takeover, Environment environment) {
+        NodeSettings fitted = shorten(node, takeover, environment);
+        Duration phase = phase(environment);
+        Duration drain = phase.minus(takeover).minus(Collections.min(List.of(RELEASE_TIME, phase.dividedBy(10))));
+        return isSet(DRAIN_TIMEOUT, environment) || drain.compareTo(fitted.drainTimeout()) <= 0
+                ? fitted
+                : fitted.toBuilder().shutdownDrainTimeout(drain).build();
+    }
+
     /**
      * Shortens the defaults where the phase is short: an application that has set it must start with this library as it
      * does without. What somebody has set stays.
      */
-    public static NodeSettings fit(NodeSettings node, Duration takeover, Environment environment) {
+    private static NodeSettings shorten(NodeSettings node, Duration takeover, Environment environment) {
         Duration phase = phase(environment);
         if (needed(node, takeover).compareTo(phase) <= 0) {
             return node;
@@ -98,7 +112,7 @@ public final class ShutdownBudget {
     public static void warn(NodeSettings node, Environment environment) {
         List<String> longer = longerTimeouts(node, environment);
         if (!longer.isEmpty()) {
-            warnAboutInterruption(node, longer);
+            warnAboutInterruption(node, longer, environment);
         }
     }
 
@@ -110,7 +124,7 @@ public final class ShutdownBudget {
                 if (event instanceof ContextRefreshedEvent
                         && event.getSource() == own
                         && hasLeaderOnlyWork(own.getBeanFactory())) {
-                    warnAboutInterruption(node, longer);
+                    warnAboutInterruption(node, longer, own.getEnvironment());
                 }
             });
         }
@@ -120,8 +134,8 @@ public final class ShutdownBudget {
     private static List<String> longerTimeouts(NodeSettings node, Environment environment) {
         Binder binder = PropertyBinder.of(environment);
         List<String> longer = new ArrayList<>(TERMINATION_PERIODS);
-        longer.removeIf(
-                name -> binder.bind(name, Duration.class).orElse(Duration.ZERO).compareTo(node.drainTimeout()) <= 0);
+        longer.removeIf(name ->
+                binder.bind(name, Duration.class).orElse(Duration.ZERO).compareTo(node.shutdownDrainTimeout()) <= 0);
         if (!isSet(DRAIN_TIMEOUT, environment)) {
             Duration phase = phase(environment);
             if (node.drainTimeout().isZero()) {
@@ -129,9 +143,6 @@ public final class ShutdownBudget {
                         "{} ({}) leaves no time for leader-only work to finish in a handover. Raise it, or check its unit",
                         PHASE_TIMEOUT,
                         PropertyText.of(phase));
-            }
-            if (phase.compareTo(DEFAULT_PHASE_TIMEOUT) > 0) {
-                longer.add(PHASE_TIMEOUT);
             }
             if (binder.bind(QUARTZ_WAITS, Boolean.class).orElse(false)) {
                 longer.add(QUARTZ_WAITS);
@@ -166,13 +177,13 @@ public final class ShutdownBudget {
                                 .anyMatch(annotations::isPresent));
     }
 
-    private static void warnAboutInterruption(NodeSettings node, List<String> longer) {
+    private static void warnAboutInterruption(NodeSettings node, List<String> longer, Environment environment) {
         LOG.warn(
-                "At shutdown, leader-only work is interrupted after {} ({}), although other jobs get more time ({})."
-                        + " Set the drain timeout to the time that leader-only work needs; the next leader waits for it",
-                DRAIN_TIMEOUT,
-                PropertyText.of(node.drainTimeout()),
-                String.join(", ", longer));
+                "At shutdown, leader-only work is interrupted after {}, although other jobs get more time ({})."
+                        + " Raise {} to the time that leader-only work needs; the next leader waits for it",
+                PropertyText.of(node.shutdownDrainTimeout()),
+                String.join(", ", longer),
+                isSet(DRAIN_TIMEOUT, environment) ? DRAIN_TIMEOUT : PHASE_TIMEOUT);
     }
 
     private static Duration needed(NodeSettings node, Duration takeover) {

@@ -399,6 +399,17 @@ class OmniPaxosAutoConfigurationTests {
                 });
     }
 
+    @ParameterizedTest
+    @CsvSource({"30s, '', 27500ms", "90s, '', 87500ms", "5s, '', 4s", "100ms, '', 0s", "90s, 10s, 10s"})
+    void shutdownDrainsForNearlyThePhaseUnlessTheTimeoutIsSet(String phase, String drainIsSetTo, String drain) {
+        withTestNode
+                .withPropertyValues(
+                        "spring.lifecycle.timeout-per-shutdown-phase=" + phase,
+                        "omnipaxos.handover.drain-timeout=" + drainIsSetTo)
+                .run(context -> assertThat(context.getBean(NodeSettings.class).shutdownDrainTimeout())
+                        .isEqualTo(DurationStyle.SIMPLE.parse(drain)));
+    }
+
     @Test
     void showsEachFaultOfLeaderOnlyMethodsWithWhatToDo() {
         withTestNode.withBean(FinalWork.class).run(context -> {

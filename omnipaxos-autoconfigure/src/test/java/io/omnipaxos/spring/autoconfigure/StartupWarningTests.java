@@ -37,10 +37,9 @@ class StartupWarningTests {
     omnipaxos.storage.snapshot-after-size=${UNSET:64} | snapshot-after-size has no unit: 64 is read as 64B
     omnipaxos.storage.directory=/data/z\u00c3\u00bcrich | omnipaxos.storage.directory appears to be in the wrong encoding
     spring.lifecycle.timeout-per-shutdown-phase=30 | (30ms) leaves no time
-    spring.lifecycle.timeout-per-shutdown-phase=90s | interrupted after omnipaxos.handover.drain-timeout (10s)
-    spring.task.scheduling.shutdown.await-termination-period=60s | interrupted after omnipaxos.handover.drain-timeout (10s)
-    spring.task.execution.shutdown.await-termination-period=20s | interrupted after omnipaxos.handover.drain-timeout (10s)
-    spring.quartz.wait-for-jobs-to-complete-on-shutdown=true | interrupted after omnipaxos.handover.drain-timeout (10s)
+    spring.task.scheduling.shutdown.await-termination-period=60s | interrupted after 27500ms
+    spring.task.execution.shutdown.await-termination-period=40s | Raise spring.lifecycle.timeout-per-shutdown-phase
+    spring.quartz.wait-for-jobs-to-complete-on-shutdown=true | interrupted after 27500ms
     spring.main.cloud-platform=kubernetes | it runs on KUBERNETES
     omnipaxos.pid=2 | omnipaxos.pid is set
     omnipaxos.transport.shared-secret=a-long-random-text-of-32-characters | omnipaxos.transport.shared-secret is set
@@ -58,7 +57,7 @@ class StartupWarningTests {
     @Test
     void warnsAboutInterruptionsOnlyIfThereIsLeaderOnlyWork(CapturedOutput output) {
         ApplicationContextRunner patient =
-                contextRunner.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=90s");
+                contextRunner.withPropertyValues("spring.task.scheduling.shutdown.await-termination-period=90s");
 
         patient.withBean(Orders.class).run(context -> assertThat(context).hasNotFailed());
         assertThat(output).doesNotContain("is interrupted after");

@@ -38,7 +38,8 @@ final class LeaderDrainWait {
     /** Returns how long a drain may take. */
     static long limitNanos(NodeSettings settings) {
         return Math.max(
-                settings.drainTimeout().toNanos(), settings.revokeTimeout().toNanos());
+                settings.shutdownDrainTimeout().toNanos(),
+                settings.revokeTimeout().toNanos());
     }
 
     /** Starts to wait. */

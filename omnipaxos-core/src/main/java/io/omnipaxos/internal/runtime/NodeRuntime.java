@@ -43,6 +43,8 @@ public final class NodeRuntime implements AppliedState.Results {
     private final Backups backups;
     private final Log log;
 
+    private volatile boolean stopping;
+
     /** @param opener creates the log, which may keep the runtime's components but must not use them before its start */
     public NodeRuntime(NodeContext node, Log.Parameters parameters, Function<NodeRuntime, Log> opener) {
         this.node = node;
@@ -151,7 +153,8 @@ public final class NodeRuntime implements AppliedState.Results {
                         threads.answers(),
                         observations,
                         node.view()::happened,
-                        node.directory()));
+                        node.directory(),
+                        () -> stopping));
         log.start();
         sessions.ifPresent(service -> service.attach(log.sessions(), settings, node.host()));
     }
@@ -172,6 +175,7 @@ public final class NodeRuntime implements AppliedState.Results {
 
     /** Drains and releases all leaderships. Completes with whether the cluster's was given up. */
     public CompletableFuture<Boolean> handOver() {
+        stopping = true;
         leadership.beginShutdown();
         log.setCandidate(false);
         CompletableFuture<Void> names =

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * What a {@link LocalLeadership} uses during one start of its node.
@@ -20,6 +21,7 @@ import java.util.function.BiConsumer;
  * @param answers completes the futures that the application receives
  * @param observer called on the loop, so it must not block or throw
  * @param events records events for the node's status
+ * @param stopping whether the node is shutting down; called on the loop
  */
 public record LeadershipContext(
         NodeSettings settings,
@@ -28,7 +30,13 @@ public record LeadershipContext(
         Executor answers,
         NodeObserver observer,
         BiConsumer<NodeEvent.Kind, String> events,
-        NodeDirectory directory) {
+        NodeDirectory directory,
+        BooleanSupplier stopping) {
+
+    /** Returns how long a handover that begins now waits for running work. */
+    Duration drainTimeout() {
+        return stopping.getAsBoolean() ? settings.shutdownDrainTimeout() : settings.drainTimeout();
+    }
 
     /** Completes with the work, or after the timeout, and then runs {@code onTimeout} on the loop. */
     public CompletableFuture<Void> bounded(CompletableFuture<Void> work, Duration timeout, Runnable onTimeout) {

@@ -50,8 +50,7 @@ final class LeadershipLog {
     }
 
     void workIsLate(LeadershipContext context, List<String> interrupted) {
-        String message = named(
-                "leader-only work did not end within " + text(context.settings().drainTimeout()));
+        String message = named("leader-only work did not end within " + text(context.drainTimeout()));
         context.events().accept(NodeEvent.Kind.HANDOVER, message + " and was interrupted: " + interrupted);
         logger.error(
                 "{}: leadership is given up anyway, and only the fencing token protects what that work still writes. Interrupted: {}",

@@ -160,7 +160,7 @@ public final class LocalLeadership implements Leadership {
         if (running != null && !running.limited) {
             running.limited = true;
             LeadershipContext context = current.context();
-            context.limit(running.drained, context.settings().drainTimeout(), () -> {
+            context.limit(running.drained, context.drainTimeout(), () -> {
                 if (current.equals(started)) {
                     interruptLateWork(context, running);
                 }

@@ -86,7 +86,7 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
         };
         Leaderships.Registration unused = leadership.addListener(listener);
         leadership.start(new LeadershipContext(
-                settings, this, callbacks, answers, observer, (kind, event) -> {}, NodeDirectory.NONE));
+                settings, this, callbacks, answers, observer, (kind, event) -> {}, NodeDirectory.NONE, () -> false));
     }
 
     Tenure elect() {
