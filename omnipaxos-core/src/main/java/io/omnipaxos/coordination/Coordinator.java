@@ -87,8 +87,8 @@ public final class Coordinator implements SessionService {
                     Duration.ofNanos(lease == null ? 0 : lease.remainingNanos(names.now())),
                     sessionsLost,
                     table.sessions().size(),
-                    names.held(),
-                    locks.held(),
+                    lease == null ? 0 : names.held(),
+                    lease == null ? 0 : locks.held(),
                     locks.waiting(),
                     table.locks().size(),
                     problem());
@@ -365,6 +365,10 @@ public final class Coordinator implements SessionService {
 
     @Nullable
     String problem() {
+        SessionLease session = session();
+        if (session != null && session.held() == null) {
+            return Locks.SUSPENDED;
+        }
         return keeper == null ? null : keeper.problem();
     }
 
@@ -419,12 +423,35 @@ public final class Coordinator implements SessionService {
         }
 
         @Override
+        public void suspended(String reason) {
+            LOG.warn(
+                    "Node {} suspends {} named leaderships and {} locks: {}. They resume unless the cluster has ended the session",
+                    label(),
+                    names.held(),
+                    locks.held(),
+                    reason);
+            names.suspend(reason);
+        }
+
+        @Override
+        public void resumed() {
+            LOG.info("Node {} has resumed its session, with the same names, locks and tokens", label());
+            locks.allChanged();
+            progressed();
+        }
+
+        private String label() {
+            Attachment current = Objects.requireNonNull(attachment);
+            return current.label(current.node.pid());
+        }
+
+        @Override
         public void ended(String reason) {
             if (attachment != null) {
                 sessionsLost++;
                 LOG.warn(
                         "Node {} lost {} named leaderships and {} locks: {}",
-                        attachment.label(attachment.node.pid()),
+                        label(),
                         names.held(),
                         locks.held(),
                         reason);

@@ -2,7 +2,9 @@ package io.omnipaxos.coordination;
 
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
+import io.omnipaxos.node.AppendException;
 import io.omnipaxos.service.session.LockTable;
 import io.omnipaxos.service.session.SessionCommand;
 import io.omnipaxos.service.session.SessionCommand.LockAction;
@@ -30,6 +32,10 @@ final class LockClaim implements FencedLock {
 
     private volatile State state = State.REQUESTED;
     private volatile long token;
+
+    /** Whether {@link #isHeld()} has returned false. */
+    private volatile boolean denied;
+
     private long keepUntilMillis;
     private Locks.@Nullable Call call;
     private @Nullable Future<?> timer;
@@ -74,6 +80,9 @@ final class LockClaim implements FencedLock {
             call = null;
             end();
             locks.finish(caller, null);
+        } else {
+            // It is granted, but must not be used before the session resumes.
+            locks.retry(caller, new AppendException(AppendException.Outcome.NO_LEADER, Locks.SUSPENDED));
         }
     }
 
@@ -145,6 +154,9 @@ final class LockClaim implements FencedLock {
         Locks.Call caller = call;
         call = null;
         answerRelease(false);
+        if (released != null) {
+            locks.orphans.add(key, token, keepUntilMillis);
+        }
         end();
         return caller;
     }
@@ -207,7 +219,20 @@ final class LockClaim implements FencedLock {
 
     @Override
     public boolean isHeld() {
-        return session.held() != null && state == State.HELD;
+        boolean held = leaseState() == LeaseState.HELD;
+        if (!held) {
+            denied = true;
+        }
+        return held;
+    }
+
+    @Override
+    public LeaseState leaseState() {
+        boolean leased = session.held() != null;
+        if (denied || state != State.HELD || session.hasEnded()) {
+            return LeaseState.ENDED;
+        }
+        return leased ? LeaseState.HELD : LeaseState.SUSPENDED;
     }
 
     @Override
@@ -218,20 +243,23 @@ final class LockClaim implements FencedLock {
     @Override
     public CompletableFuture<Boolean> keepUntil(Instant instant) {
         synchronized (locks.monitor) {
-            if (!isHeld()) {
+            if (released == null && state != State.RELEASING) {
+                // Without a lease, the release delivers the time.
+                keepUntilMillis = Locks.millis(instant);
+            }
+            if (leaseState() == LeaseState.ENDED) {
                 return CompletableFuture.completedFuture(false);
             }
-            keepUntilMillis = Locks.millis(instant);
             return session.attachment
                     .append(command(LockAction.KEEP))
-                    .handle((committed, failure) -> failure == null && isHeld());
+                    .handle((committed, failure) -> failure == null && leaseState() != LeaseState.ENDED);
         }
     }
 
     @Override
     public boolean releaseAfter(Duration delay) {
         synchronized (locks.monitor) {
-            boolean held = isHeld();
+            boolean held = leaseState() != LeaseState.ENDED;
             if (held) {
                 setTimer(Locks.nanos(delay), () -> {
                     CompletableFuture<Boolean> unused = releaseOnce();
@@ -260,10 +288,12 @@ final class LockClaim implements FencedLock {
     private CompletableFuture<Boolean> releaseOnce() {
         synchronized (locks.monitor) {
             if (released == null) {
-                boolean held = isHeld();
+                boolean held = leaseState() == LeaseState.HELD;
                 released = held ? new CompletableFuture<>() : CompletableFuture.completedFuture(false);
                 if (state == State.HELD) {
                     beginRelease();
+                } else if (session.hasEnded()) {
+                    locks.orphans.add(key, token, keepUntilMillis);
                 }
             }
             return released;

@@ -31,6 +31,8 @@ final class Locks implements FencedLocks {
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
+    static final String SUSPENDED = "this node's session is suspended, because it was not renewed in time";
+
     /** Longer times would overflow a deadline. */
     private static final Duration LONGEST = Duration.ofDays(100 * 365);
 
@@ -41,6 +43,7 @@ final class Locks implements FencedLocks {
     final Fences fences;
     final GrantPolling polling = new GrantPolling(this::table);
 
+    final OrphanedKeys orphans = new OrphanedKeys();
     private final Coordinator coordinator;
     private final CoordinationSettings settings;
     private final LockLimit limit;
@@ -136,9 +139,10 @@ final class Locks implements FencedLocks {
         return calls;
     }
 
-    /** Returns whether a lock is being requested, held or released. */
+    /** Returns whether a lock is being requested, held or released. Nobody waits for the releases of a suspended session. */
     boolean isInUse() {
-        return calls > 0 || !claims.isEmpty();
+        SessionLease session = coordinator.session();
+        return calls > 0 || held > 0 || (!claims.isEmpty() && session != null && session.held() != null);
     }
 
     void countHeld(int change) {
@@ -351,6 +355,7 @@ final class Locks implements FencedLocks {
     void tick(Attachment current) {
         sendUnsent();
         unreleased.keySet().stream().limit(RELEASES_PER_TICK).toList().forEach(this::repeatReleases);
+        orphans.tick(current, table());
         long now = current.wallMillis();
         if (!sweeping && coordinator.session() != null && table().needsSweep(now)) {
             sweeping = true;

@@ -199,6 +199,7 @@ final class NamedLeadership implements Grantor {
         if (tenure != null) {
             admissions.publish(
                     new Lease(tenure.ballot(), tenure.fencingToken(), lease.sentAt(), lease.durationNanos()));
+            local.resume();
         }
     }
 
@@ -217,7 +218,7 @@ final class NamedLeadership implements Grantor {
     }
 
     private void reportLeader(Attachment attachment) {
-        Leader leader = tenure != null
+        Leader leader = tenure != null && !local.isSuspended()
                 ? new Leader(attachment.node.pid(), tenure.ballot())
                 : local.otherLeader().orElse(null);
         if (!Objects.equals(leader, reported)) {

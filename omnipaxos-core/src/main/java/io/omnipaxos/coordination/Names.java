@@ -301,6 +301,11 @@ final class Names {
         forEach(leadership -> leadership.renewed(lease));
     }
 
+    void suspend(String reason) {
+        forEach(leadership -> leadership.local.suspend(reason));
+        allChanged();
+    }
+
     void sessionEnded(String reason) {
         // Comparing takes several tasks, and the next session must not send what was meant for this one.
         unsent.clear();
@@ -455,7 +460,7 @@ final class Names {
             failed = false;
             reconcile(current);
         }
-        if (session != null && !sending) {
+        if (session != null && session.held() != null && !sending) {
             rebalancer.tick(coordinator.table(), session.id(), current.host.nanos());
         }
     }

@@ -35,6 +35,7 @@ final class SessionKeeper {
     private long owner;
     private boolean opening;
     private boolean failed;
+    private boolean suspended;
 
     /** The session of the current attempt, once it is applied here. */
     private @Nullable Session opened;
@@ -50,7 +51,13 @@ final class SessionKeeper {
         /** Opening a session has failed although the log had started. Followed by {@link #progressed}. */
         void unavailable();
 
+        /** Also ends a suspension, and is then followed by {@link #resumed}. */
         void renewed(Lease lease);
+
+        /** The lease has run out, but the session may still be open. */
+        void suspended(String reason);
+
+        void resumed();
 
         void ended(String reason);
     }
@@ -137,14 +144,20 @@ final class SessionKeeper {
             Lease lease = current == null ? null : current.held();
             if (attachment.log.isLost(session)) {
                 end("the log no longer has its session");
-            } else if (current != null && lease == null) {
-                end("its session was not renewed in time");
             } else if (lease == null
                     || attachment.host.nanos() - lease.sentAt().nanos() >= durationNanos / RENEWALS_PER_DURATION) {
+                suspendIfLapsed();
                 renew(session);
             }
         }
         closeAbandoned();
+    }
+
+    private void suspendIfLapsed() {
+        if (current != null && !suspended && current.held() == null) {
+            suspended = true;
+            listener.suspended("its session was not renewed in time");
+        }
     }
 
     private void renew(Session session) {
@@ -156,8 +169,13 @@ final class SessionKeeper {
             return;
         }
         if (current != null) {
+            suspendIfLapsed();
             if (current.extend(lease)) {
                 listener.renewed(lease);
+                if (suspended) {
+                    suspended = false;
+                    listener.resumed();
+                }
             }
         } else if (lease.holdsAt(attachment.host.now())) {
             current = new SessionLease(session, attachment, lease);
@@ -181,6 +199,7 @@ final class SessionKeeper {
     void end(String reason) {
         SessionLease ended = current;
         attempt++;
+        suspended = false;
         opened = null;
         current = null;
         if (ended != null) {

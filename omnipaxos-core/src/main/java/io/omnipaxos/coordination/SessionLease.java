@@ -4,7 +4,7 @@ import io.omnipaxos.apply.Session;
 import io.omnipaxos.effect.Lease;
 import org.jspecify.annotations.Nullable;
 
-/** One session of this process, from its first confirmed renewal. Once it has ended here, it is never used again. */
+/** One session of this process, from its first confirmed renewal. A lease that has run out begins again with the next confirmation. Once the session has ended here, it is never used again. */
 final class SessionLease {
 
     final Session session;
@@ -29,10 +29,17 @@ final class SessionLease {
         return current != null && current.holdsAt(attachment.host.now()) ? current : null;
     }
 
-    /** Returns false if the renewal is not newer, or if the lease has already run out. */
+    /** Thread-safe. */
+    boolean hasEnded() {
+        return lease == null;
+    }
+
+    /** Returns false if the renewal is not newer, or has already run out itself. */
     boolean extend(Lease renewed) {
-        Lease current = held();
-        if (current == null || renewed.sentAt().nanos() <= current.sentAt().nanos()) {
+        Lease current = lease;
+        if (current == null
+                || renewed.sentAt().nanos() <= current.sentAt().nanos()
+                || !renewed.holdsAt(attachment.host.now())) {
             return false;
         }
         lease = renewed;

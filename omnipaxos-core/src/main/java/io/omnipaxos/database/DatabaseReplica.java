@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  *       clocks.
  *   <li><b>Expiry.</b> Any replica that has seen the same counter for the session's duration, counted from <em>after it
  *       received</em> it, deletes the row unless the counter has risen. The lease has ended by then. A session id is
- *       inserted once, so the session cannot return.
+ *       inserted once, so the session cannot return. A replica that has had an outage itself waits longer, which is
+ *       always safe.
  *   <li><b>One leader.</b> A log entry assigns the leadership to a session, and its index is the fencing token. The
  *       assignment ends only when the session's row is gone, or when its holder releases it after withdrawing its lease
  *       for good.
@@ -65,6 +66,11 @@ import org.jspecify.annotations.Nullable;
  *       whose row is gone, only after a write of its own at or after that change has succeeded without such a warning
  *       and has been read back. A statement that changed no row waits for no standby and confirms nothing. A replica
  *       with nothing to append therefore sends three statements per poll while others write.
+ *   <li><b>Resumption.</b> Rule 4 does not ask whether the previous lease still held. A confirmed renewal shows that the
+ *       row was never durably deleted, because it is inserted once. So no replica has closed the session (rule 8), its
+ *       assignments and tokens are unchanged, and nobody else has acted under them. A deletion that is still on its way
+ *       names an older counter and has no effect. Only lost commits can bring a row back, so a lease that has run out
+ *       begins again only at the end of an intact log, after each recovery in it has been reported.
  * </ol>
  *
  * <p>If the database does lose commits, a replica notices at its next poll, and verifies with a write that the server is
@@ -88,7 +94,7 @@ public final class DatabaseReplica {
     private final PollWindow window;
     private final WritePacing pacing;
     private final Profiles profiles;
-    private final SessionWatch watch = new SessionWatch();
+    private final SessionWatch watch;
     private final Outbox outbox = new Outbox();
     private final AtomicReference<@Nullable StoredSnapshot> failedLoad = new AtomicReference<>();
 
@@ -161,6 +167,7 @@ public final class DatabaseReplica {
         this.listener = listener;
         this.leaseNanos = terms.durationNanos();
         this.pollNanos = leaseNanos / POLLS_PER_LEASE;
+        this.watch = new SessionWatch(pollNanos, leaseNanos / 2);
         this.window = new PollWindow(pollNanos);
         this.pacing = new WritePacing(pollNanos / 10, ids);
         this.profiles = new Profiles(NodeDirectory.of(clock));
@@ -233,6 +240,15 @@ public final class DatabaseReplica {
      * @throws DatabaseException if a statement failed; the next step continues
      */
     public long step() {
+        try {
+            return sendStatements();
+        } catch (DatabaseException failure) {
+            watch.statementFailed();
+            throw failure;
+        }
+    }
+
+    private long sendStatements() {
         long started = clock.nanos();
         long writeDelay = pacing.delay(started, outbox.size());
         if (writeDelay > 0 && !outbox.isEmpty() && !renewEarly && !readRequested && !session.isDue()) {
@@ -279,7 +295,7 @@ public final class DatabaseReplica {
         // Confirming every poll at once would never pause while others write. What a confirming poll finds can wait.
         boolean urgent = !(early || appended) || (confirmed && (answersRead || !wasAtEnd || !atEnd));
         renewEarly |= urgent && needsConfirmation(log) && !hasChanges(log.at());
-        if (watch.expire(tables, clock.nanos()) || renewEarly) {
+        if (watch.expire(tables) || renewEarly) {
             return 0;
         }
         return atEnd ? delay(log.at()) : hasRoom ? 0 : pollNanos / 10;
@@ -368,7 +384,10 @@ public final class DatabaseReplica {
         log.advance(poll);
         Checkpoint at = log.at();
         long now = clock.nanos();
-        boolean confirmed = (session.observe(poll.sessions()) && renewed) || appended;
+        atEnd = at.next < end;
+        boolean mayResume =
+                atEnd && at.sessions.recoveredAt() == log.confirmed().sessions.recoveredAt();
+        boolean confirmed = (session.observe(poll.sessions(), mayResume) && renewed) || appended;
         if (confirmed) {
             log.confirm(appended ? before.next : before.anchor);
         }
@@ -380,7 +399,6 @@ public final class DatabaseReplica {
         // A new replica reports no leader and no URL before it has seen a renewal.
         renewEarly |=
                 !before.sessions.open().keySet().containsAll(at.sessions.open().keySet());
-        atEnd = at.next < end;
         if (atEnd) {
             reachedEnd(at, now, confirmed);
         }

@@ -70,14 +70,17 @@ final class OwnSession {
     /**
      * A renewal counts from when it was sent, and only once it has succeeded and has been read back (rule 4).
      *
+     * @param mayResume whether a lease that has run out may begin again (rule 9)
      * @return whether that holds for the latest renewal
      */
-    boolean observe(Map<Long, SessionRow> rows) {
+    boolean observe(Map<Long, SessionRow> rows, boolean mayResume) {
         SessionRow row = rows.get(id);
         if (row == null) {
             abandon();
         } else if (row.counter() == counter && sentAt != null) {
-            confirmedAt = sentAt;
+            if (mayResume || confirmedAt == null || isValid()) {
+                confirmedAt = sentAt;
+            }
             return true;
         }
         return false;

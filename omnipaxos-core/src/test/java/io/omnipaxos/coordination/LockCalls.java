@@ -1,5 +1,6 @@
 package io.omnipaxos.coordination;
 
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.LockException;
 import io.omnipaxos.node.AppendException;
@@ -52,6 +53,7 @@ final class LockCalls {
         int sent;
         int pending;
         boolean withdrawn;
+        boolean denied;
 
         @Nullable
         FencedLock lock;
@@ -137,6 +139,16 @@ final class LockCalls {
         }
     }
 
+    /** Unlike the lock's own method, it does not end a suspended lock. */
+    private static boolean isHeld(FencedLock lock) {
+        return lock.leaseState() == LeaseState.HELD;
+    }
+
+    /** Asks as an application does, for which a lock that is not held is lost for good. */
+    private void ask(Call call, FencedLock lock) {
+        call.denied |= !lock.isHeld();
+    }
+
     private boolean isRevoked(FencedLock lock) {
         return run.revoked.contains(lock.fencingToken());
     }
@@ -153,11 +165,14 @@ final class LockCalls {
         call.lock = lock;
         long token = lock.fencingToken();
         run.check(call.request.equals(run.grantedTo.get(token)), "the log did not grant %s to %s", lock, call);
-        client.granted(new SessionWorkload.Holding(call.key, call.request.session(), token, lock::isHeld));
-        FencedWrites.Grant grant = new FencedWrites.Grant(token, lock::bind, lock::isHeld);
+        client.granted(new SessionWorkload.Holding(call.key, call.request.session(), token, () -> isHeld(lock)));
+        FencedWrites.Grant grant = new FencedWrites.Grant(token, lock::bind, () -> isHeld(lock));
         client.writes.remember(grant);
         long span = run.oneIn(5) ? 5 * run.unitNanos : run.unitNanos / 2;
         client.within(2 * span, () -> client.writes.write(grant));
+        if (run.oneIn(3)) {
+            client.within(span, () -> ask(call, lock));
+        }
         if (run.oneIn(5)) {
             client.within(span, () -> keep(call, lock));
         }
@@ -169,8 +184,12 @@ final class LockCalls {
 
     private void keep(Call call, FencedLock lock) {
         long time = run.oneIn(3) ? 0 : soon();
-        boolean held = lock.isHeld();
-        call.keepUntil = held ? time : call.keepUntil;
+        boolean held = lock.leaseState() != LeaseState.ENDED;
+        boolean mayBeReleased = call.released != null || run.now() >= call.releasedFrom;
+        if (!held && mayBeReleased) {
+            return;
+        }
+        call.keepUntil = time;
         int sent = call.sent;
         CompletableFuture<Boolean> result = lock.keepUntil(Instant.ofEpochMilli(time));
         run.check(held == (call.sent > sent), "%s sends a change only while it is held", lock);
@@ -193,15 +212,15 @@ final class LockCalls {
     }
 
     private void release(Call call, FencedLock lock) {
-        if (call.releasedBy != Long.MAX_VALUE && lock.isHeld()) {
+        if (call.releasedBy != Long.MAX_VALUE && isHeld(lock)) {
             // The delay that was set releases it.
             client.after(run.unitNanos, () -> release(call, lock));
             return;
         }
-        boolean lost = call.releasedFrom > run.now() && !lock.isHeld();
+        boolean lost = call.releasedFrom > run.now() && !isHeld(lock);
         call.releasedFrom = 0;
         call.released = lock.release();
-        run.check(!lock.isHeld(), "%s is held after its release", lock);
+        run.check(!isHeld(lock), "%s is held after its release", lock);
         call.released.thenAccept(committed -> run.check(
                 !committed || !(lost || client.model().isAssigned(lock.fencingToken())),
                 "the release of %s is reported as committed",
@@ -244,9 +263,9 @@ final class LockCalls {
         if (lock == null) {
             run.check(update.keepUntilMillis() == 0, "%s keeps a key that its caller never held", update);
         } else if (isRevoked(lock)) {
-            run.check(!lock.isHeld(), "%s is released while in use", lock);
+            run.check(!isHeld(lock), "%s is released while in use", lock);
         } else if (client.model().isAssigned(lock.fencingToken())) {
-            run.check(!lock.isHeld() && run.now() >= call.releasedFrom, "%s is released while in use", lock);
+            run.check(!isHeld(lock) && run.now() >= call.releasedFrom, "%s is released while in use", lock);
             run.check(update.keepUntilMillis() == call.keepUntil, "%s does not keep until %s", update, call.keepUntil);
         }
     }
@@ -288,16 +307,18 @@ final class LockCalls {
                 .plus(client.node.settings().electionTimeout())
                 .toNanos();
         for (Call call : calls.values()) {
+            run.check(!call.denied || !isHeld(call.lock), "%s is held after it was reported as lost", call.lock);
             boolean queued = call.request != null && call.request.session() == session;
             long limit = queued ? call.timeout : Math.max(call.timeout, opening);
             if (!call.result.isDone() && call.pending == 0 && client.host.nanos() - call.invokedNanos > limit) {
                 tasks.add("end " + call + " after " + call.sent + " commands");
-            } else if (call.lock != null && run.now() > call.releasedBy && call.lock.isHeld()) {
+            } else if (call.lock != null && run.now() > call.releasedBy && isHeld(call.lock)) {
                 tasks.add("release " + call.lock + " after its delay");
             } else if (call.lock != null
                     && queued
+                    && !call.denied
                     && run.now() < call.releasedFrom
-                    && !call.lock.isHeld()
+                    && !isHeld(call.lock)
                     && !isRevoked(call.lock)) {
                 tasks.add("hold " + call.lock + " although its session lasts");
             }
@@ -305,7 +326,9 @@ final class LockCalls {
         client.model().locks.values().forEach(lock -> {
             Call call = requests.get(lock.holder());
             if (call != null && lock.holder().session() == session && call.pending == 0) {
-                if (call.lock == null || !call.lock.isHeld() || lock.revoked()) {
+                if (call.lock == null
+                        || (!isHeld(call.lock) && (!call.denied || call.released != null))
+                        || lock.revoked()) {
                     tasks.add("hand over or release the lock of " + call + " after " + call.sent + " commands");
                 }
             }

@@ -48,11 +48,11 @@ public final class SessionClient {
     private final KeyCalls keys;
     private final List<Holding> holdings = new ArrayList<>();
     private final List<Admission> longWork = new ArrayList<>();
-    private final Set<Long> usedSessions = new HashSet<>();
     private final Map<Session, Long> firstRenewals = new LinkedHashMap<>();
     private final Set<Long> electedTokens = new HashSet<>();
+    private final Set<Long> releasedTokens = new HashSet<>();
 
-    /** The newest confirmed lease of each session that arrived before the previous one had run out. */
+    /** The newest confirmed lease of each session. */
     private final Map<Long, Lease> leases = new HashMap<>();
 
     /** The appended commands and the pending ones, by their type. */
@@ -114,10 +114,13 @@ public final class SessionClient {
     /** Returns the session whose lease holds, or 0. */
     long session() {
         SessionLease session = coordinator.session();
-        if (session != null) {
-            usedSessions.add(session.id());
-        }
         return session == null || session.held() == null ? 0 : session.id();
+    }
+
+    /** Returns the session, also while it is suspended, or 0. */
+    private long openSession() {
+        SessionLease session = coordinator.session();
+        return session == null ? 0 : session.id();
     }
 
     /** Returns the state that this process has applied. */
@@ -176,8 +179,16 @@ public final class SessionClient {
             public void elected(Tenure tenure) {
                 alternate(true);
                 long token = tenure.fencingToken();
-                run.check(electedTokens.add(token), "%s is elected twice with token %s", name, token);
-                granted(new Holding(name, session(), token, () -> name(name).holdsLease(token)));
+                run.check(
+                        !releasedTokens.contains(token) || !name(name).holdsLease(token),
+                        "%s resumes token %s after its release",
+                        name,
+                        token);
+                Holding holding =
+                        new Holding(name, openSession(), token, () -> name(name).holdsLease(token));
+                if (electedTokens.add(token)) {
+                    granted(holding);
+                }
             }
 
             @Override
@@ -283,7 +294,7 @@ public final class SessionClient {
         SessionLease current = coordinator.session();
         Lease lease = current == null ? null : current.held();
         if (current != null && lease == null) {
-            tasks.add("end session " + current.id());
+            tasks.add("resume or end session " + current.id() + " after renewal " + renewals);
         } else if (current != null) {
             if (host.nanos() - lease.sentAt().nanos() > current.session.durationNanos() / 5) {
                 tasks.add("repeat renewal " + renewals);
@@ -327,6 +338,7 @@ public final class SessionClient {
             locks.closing(close.session());
             holdings().forEach(held -> run.check(held.session() != close.session(), "%s ends %s in use", close, held));
         } else if (command instanceof SessionCommand.UpdateNames batch) {
+            batch.updates().forEach(update -> releasedTokens.add(update.releasedToken()));
             batch.updates().forEach(update -> run.check(!hasWork(update.releasedToken()), "%s is in use", update));
         } else if (command instanceof SessionCommand.UpdateLock update) {
             checkTime(update.wallMillis());
@@ -445,10 +457,6 @@ public final class SessionClient {
                     "%s is confirmed for a closed session",
                     lease);
             checkLease();
-            if (usedSessions.contains(session.id()) && hasRunOut(session.id())) {
-                after(1000, SessionClient.this::checkLease);
-                return;
-            }
             Lease known = leases.get(session.id());
             if (known == null || known.sentAt().nanos() < lease.sentAt().nanos()) {
                 leases.put(session.id(), lease);

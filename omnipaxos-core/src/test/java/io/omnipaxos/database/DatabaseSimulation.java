@@ -130,6 +130,8 @@ public final class DatabaseSimulation {
             case 5, 6, 7 -> {
                 Future<?> unused = replica.node.leadership().resign();
             }
+            case 10, 11 ->
+                replica.cutOffUntil = Math.min(DURATION, cluster.time.now() + random.nextLong(4 * SECOND, 8 * SECOND));
             case 8, 9 -> {
                 Future<?> unused = replica.node.snapshot();
             }

@@ -125,7 +125,7 @@ class DatabaseSimulationTest {
     }
 
     @Test
-    void outageEndsLeadershipAndRefusesWritesUntilItIsOver() {
+    void outageSuspendsLeadershipAndRefusesWritesUntilItIsOver() {
         Instance only = start(0);
         long before = cluster.token;
         cluster.unavailableUntil = cluster.time.now() + 7 * SECOND;
@@ -137,7 +137,7 @@ class DatabaseSimulationTest {
         cluster.time.pass(2 * SECOND);
 
         assertThat(cluster.leaders()).containsExactly(only);
-        assertThat(cluster.token).isGreaterThan(before);
+        assertThat(cluster.token).isEqualTo(before);
     }
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ class SessionWatchTest {
 
     private static final long SESSION = 7;
 
-    private final SessionWatch watch = new SessionWatch();
+    private final SessionWatch watch = new SessionWatch(10, 50);
 
     private void pollWithoutRow(boolean confirmed) {
         watch.observe(Map.of(), 0, 0);

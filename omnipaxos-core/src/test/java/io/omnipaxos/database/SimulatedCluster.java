@@ -140,6 +140,7 @@ final class SimulatedCluster {
         long highestIndex;
         long applyNanos;
         long latencyNanos;
+        long cutOffUntil;
 
         /** Polls with more bytes time out. */
         long maxPollBytes = Long.MAX_VALUE;
@@ -155,6 +156,7 @@ final class SimulatedCluster {
 
         private final @Nullable SessionClient process;
         private boolean connected;
+        private long ownToken;
 
         Instance(int priority, double clockRate, int leaseSeconds, double drift) {
             long pid = ++pids;
@@ -188,7 +190,9 @@ final class SimulatedCluster {
                 check(sentRows.add(((LogTables.LogRow) arguments[0]).checksum()), "a lost row could be inserted again");
             }
             delay();
-            if (computer.isDead() || time.now() < unavailableUntil || random.nextDouble() < faultRate) {
+            if (computer.isDead()
+                    || time.now() < Math.max(unavailableUntil, cutOffUntil)
+                    || random.nextDouble() < faultRate) {
                 if (!computer.isDead() && faultRate > 0 && random.nextBoolean()) {
                     time.after(random.nextLong(8 * SECOND), () -> execute(server(), statement, arguments));
                 }
@@ -284,9 +288,11 @@ final class SimulatedCluster {
 
         @Override
         public void elected(Tenure tenure) {
-            check(tokens.add(tenure.fencingToken()), "a token was used twice");
+            boolean resumes = tenure.fencingToken() == ownToken;
+            ownToken = tenure.fencingToken();
+            check(tokens.add(ownToken) || resumes, "a token was used twice");
             if (node.leadership().holdsLease(tenure.fencingToken())) {
-                check(tenure.fencingToken() > token, "the token did not rise");
+                check(ownToken > token || (resumes && ownToken == token), "the token did not rise");
                 token = tenure.fencingToken();
             }
         }

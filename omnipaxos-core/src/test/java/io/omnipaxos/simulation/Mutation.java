@@ -271,9 +271,9 @@ enum Mutation {
     SESSION_CLOSED_WITHOUT_THE_LEADERS_TOKEN(
             "internal/embedded/PeerSessions", "expiry.close(session, timers.token())", "expiry.close(session, 0)"),
     SESSION_DRIFT_IGNORED("internal/embedded/PeerSessions", "settings.maxClockDrift()", "0"),
-    SESSION_REVIVED_BY_A_LATE_RENEWAL("coordination/SessionLease", "Lease current = held();", "Lease current = lease;"),
+    SESSION_LOST_LOCK_RESUMED("coordination/LockClaim", "denied = true;", ""),
     SESSION_LOCK_HELD_WITHOUT_A_LEASE(
-            "coordination/LockClaim", "session.held() != null && state == State.HELD", "state == State.HELD"),
+            "coordination/LockClaim", "boolean leased = session.held() != null;", "boolean leased = true;"),
     SESSION_CLOSED_WITH_HELD_LOCKS("coordination/Coordinator", "locks.held() == 0 && ", ""),
     SESSION_CLOSE_LEAVES_ITS_LOCKS(
             "service/session/SessionTable", "locks.close(index, close.session(), close.wallMillis());", ""),
@@ -297,15 +297,16 @@ enum Mutation {
             "            call.claim.abandon();\n"),
     SESSION_NAME_TOKENS_MISSING_AFTER_A_SNAPSHOT(
             "service/session/NameTable", "tokens.restore(assignment.token());", ""),
-    SESSION_GRANT_IN_A_SNAPSHOT_NOT_NOTICED("coordination/Coordinator", "locks.allChanged();", ""),
+    SESSION_GRANT_IN_A_SNAPSHOT_NOT_NOTICED(
+            "coordination/Coordinator", "tableReplaced();\n                locks.allChanged();", "tableReplaced();"),
     SESSION_ONLY_THE_INNERMOST_TOKEN_FENCES(
             "apply/FencedCommand",
             "!sessions.isAssigned(bytes.getLong())",
             "!sessions.isAssigned(bytes.getLong(HEADER_BYTES)) | bytes.getLong() < 0"),
     SESSION_ENDED_BY_A_MISSED_RENEWAL(
             "coordination/SessionKeeper",
-            "current != null && lease == null",
-            "current != null && (lease == null || lease.remainingNanos(attachment.host.now()) < durationNanos * 3 / 4)"),
+            "if (attachment.log.isLost(session)) {",
+            "if (attachment.log.isLost(session) || (lease != null && lease.remainingNanos(attachment.host.now()) < durationNanos * 3 / 4)) {"),
     SESSION_EXPIRED_EARLY(
             "internal/embedded/SessionTimers", ">= session.durationNanos()", ">= session.durationNanos() / 10 * 8"),
     SESSION_RENEWAL_NOT_RECORDED("internal/embedded/PeerSessions", "timers.renewed(session, host.nanos());", ""),

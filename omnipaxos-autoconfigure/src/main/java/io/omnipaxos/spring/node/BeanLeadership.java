@@ -5,6 +5,7 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -95,6 +96,11 @@ public final class BeanLeadership implements Leadership {
     @Override
     public boolean holdsLease(long fencingToken) {
         return namedWork.leadership(fencingToken).orElse(present).holdsLease(fencingToken);
+    }
+
+    @Override
+    public LeaseState leaseState(long fencingToken) {
+        return namedWork.leadership(fencingToken).orElse(present).leaseState(fencingToken);
     }
 
     @Override

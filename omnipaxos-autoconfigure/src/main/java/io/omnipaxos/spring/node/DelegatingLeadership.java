@@ -3,6 +3,7 @@ package io.omnipaxos.spring.node;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -54,6 +55,11 @@ final class DelegatingLeadership implements Leadership {
     @Override
     public boolean holdsLease(long fencingToken) {
         return present.get().holdsLease(fencingToken);
+    }
+
+    @Override
+    public LeaseState leaseState(long fencingToken) {
+        return present.get().leaseState(fencingToken);
     }
 
     @Override

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * the last time a lease ago ceases to be content at once, and begins an <em>expedited</em> round. Such a round does not last
  * an election timeout: it ends as soon as its replies let this node stand, which is when a quorum replied and nobody is
  * content. So that several nodes do not depose one another, the one with the highest priority stands at once, and the others
- * {@linkplain #patience() a moment} later.
+ * {@linkplain #patience() a moment} later. A node that has heard no quorum for a round may have shared an outage with its
+ * leader, so its next round is not expedited: the leader has that time to find its followers again.
  *
  * @see <a href="https://doi.org/10.1145/3552326.3587441">Ng, Haridi, Carbone: Omni-Paxos: Breaking the Barriers of
  *     Partial Connectivity, EuroSys 2023, section 5</a>
@@ -73,6 +74,9 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
 
     /** Whether this node takes the first ballot unless the replies of this round show a rival. */
     private boolean announced;
+
+    /** Whether the previous round ended without the replies of a quorum. */
+    private boolean wasCutOff;
 
     private long roundBeganNanos;
     /** How long the replies of a quorum took in this round, or -1 as long as they are not there. */
@@ -142,6 +146,7 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
 
     private @Nullable Ballot nextRound(Standing standing) {
         boolean wasHappy = happy;
+        wasCutOff = !isQuorum(replies.size(), configuration.quorums().read());
         Ballot elected = endRound(standing);
         if (elected == null && happy != wasHappy) {
             answerAgain();
@@ -221,6 +226,7 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
             quorumTookNanos = now - roundBeganNanos;
         }
         boolean may = quorum
+                && !wasCutOff
                 && leader.n() > 0
                 && !happy
                 && standing.stands()

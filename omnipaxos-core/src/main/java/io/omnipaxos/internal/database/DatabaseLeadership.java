@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the assignments that a replica reads into leases, callbacks and handovers. A leadership that has ended here is never
- * resumed: it is released, and the next one has a new token. Used on the loop's thread.
+ * Turns the assignments that a replica reads into leases, callbacks and handovers. A leadership whose lease has run out is
+ * suspended for as long as it is assigned to this replica's session. One that has ended here is released, and the next one has a
+ * new token. Used on the loop's thread.
  */
 final class DatabaseLeadership {
 
@@ -62,19 +63,25 @@ final class DatabaseLeadership {
         return leading != null;
     }
 
-    /** @param appliedIndex an index at which the log ended, and up to which it is applied */
-    void update(ClusterView latest, long appliedIndex, boolean stands) {
-        cluster = latest;
+    /**
+     * @param connected whether the view is less than a lease old
+     * @param appliedIndex an index at which the log ended, and up to which it is applied
+     */
+    void update(ClusterView latest, boolean connected, long appliedIndex, boolean stands) {
+        cluster = connected ? latest : ClusterView.NONE;
         Lease lease = latest.lease();
         boolean valid = lease != null && lease.holdsAt(host.now());
         Ballot current = leading;
         if (current != null) {
-            if (lease == null || !valid || !lease.ballot().equals(current)) {
-                end(current, 0, "its session in the database was not renewed");
+            if (lease == null || !lease.ballot().equals(current)) {
+                end(current, 0, "its session in the database has ended");
             } else if (current.n() < latest.recoveredAt()) {
                 end(current, 0, "the database lost committed entries");
-            } else {
+            } else if (valid) {
                 admissions.publish(lease);
+                leadership.local().resume();
+            } else {
+                leadership.local().suspend("its session in the database was not renewed");
             }
         } else if (lease != null && lease.fencingToken() > endedToken) {
             if (!stands || lease.fencingToken() < latest.recoveredAt()) {
@@ -86,10 +93,10 @@ final class DatabaseLeadership {
             }
         }
         reportLeader(
-                latest.equals(ClusterView.NONE)
+                cluster.equals(ClusterView.NONE) || leadership.local().isSuspended()
                         ? "this replica cannot read the log in the database, or was paused"
                         : "the leader has handed over, or its session has ended");
-        if (latest.others().stream().noneMatch(ClusterView.Other::candidate)) {
+        if (cluster.others().stream().noneMatch(ClusterView.Other::candidate)) {
             // A replica that is shutting down has no successor to wait for.
             leadership.stopWaitingForSuccessor();
         }
@@ -110,7 +117,8 @@ final class DatabaseLeadership {
 
     private void reportLeader(String whyNone) {
         Ballot assigned = cluster.leader();
-        Ballot leader = leading != null || assigned == null || assigned.pid() == pid ? leading : assigned;
+        Ballot own = leadership.local().isSuspended() ? null : leading;
+        Ballot leader = leading != null || assigned == null || assigned.pid() == pid ? own : assigned;
         Leader known = view.leader();
         long now = host.nanos();
         if (!Objects.equals(leader, known == null ? null : known.ballot())) {

@@ -313,7 +313,7 @@ final class DatabaseLog implements Log, DatabaseReplica.Listener {
             sessions.expire();
         }
         boolean able = stands && isCaughtUp();
-        leadership.update(isConnected() ? latest : ClusterView.NONE, caughtUpIndex, able);
+        leadership.update(latest, isConnected(), caughtUpIndex, able);
         if (candidate != able) {
             candidate = able;
             // First, so that a new cluster has its level before its first leader.

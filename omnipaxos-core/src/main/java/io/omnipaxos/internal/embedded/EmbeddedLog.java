@@ -428,7 +428,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     public void revoked(Notice.Revoked revoked) {
         LOG.debug("node {} no longer leads: {}", settings.pid(), revoked.reason());
         whyRevoked = revoked.reason();
-        leadership.local().revoked(new Tenure(revoked.ballot(), revoked.fencingToken()), revoked.reason());
+        leadership.lapsed(new Tenure(revoked.ballot(), revoked.fencingToken()), revoked.reason());
     }
 
     @Override

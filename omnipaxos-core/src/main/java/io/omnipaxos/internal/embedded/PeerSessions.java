@@ -56,6 +56,13 @@ import org.jspecify.annotations.Nullable;
  * leader has such an entry before it confirms anything, so by induction the report covers all earlier confirmations.
  * Each part of the duration is measured on one clock, and time in transit is not counted. Without a report, as after
  * a crash of the leader, a lost message or a leader of release 0.3.0, the full duration starts again.
+ *
+ * <h2>Why a session may resume</h2>
+ *
+ * <p>A leader confirms only a session that is open and that it has not begun to close. Every earlier close is applied
+ * by then, or never will be. So a confirmation shows that the session's assignments were never anybody else's, whether
+ * or not the previous lease had run out, and the argument above covers the new lease. Leaders of earlier releases
+ * confirm by the same rule; they only count an outage against the session, and so may close it sooner.
  */
 final class PeerSessions implements SessionLog {
 
@@ -78,7 +85,7 @@ final class PeerSessions implements SessionLog {
     private @Nullable Renewing renewing;
 
     // the leader's
-    private SessionTimers timers = new SessionTimers(0, 0);
+    private SessionTimers timers = new SessionTimers(0, 0, 0);
     private Ballot ledBallot = Ballot.NONE;
     private @Nullable Report report;
 
@@ -252,6 +259,7 @@ final class PeerSessions implements SessionLog {
     }
 
     private void closeExpired() {
+        timers.observe(host.nanos());
         if (report != null) {
             timers.inherit(report.ages(), report.receivedNanos());
         }
@@ -284,7 +292,11 @@ final class PeerSessions implements SessionLog {
         if (lease != null && lease.fencingToken() != timers.token()) {
             passTimersTo(settings.pid());
             ledBallot = lease.ballot();
-            timers = new SessionTimers(lease.fencingToken(), state.tokenBefore(lease.fencingToken()));
+            timers = new SessionTimers(
+                    lease.fencingToken(),
+                    state.tokenBefore(lease.fencingToken()),
+                    settings.leaseDuration().toNanos());
+            timers.observe(host.nanos());
         }
         return lease != null;
     }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /**
  * Tracks, for one leadership, when each session was last renewed. Each time is at or after the last confirmation by this
- * leadership or any earlier one. Not thread-safe.
+ * leadership or any earlier one. A period in which this leadership had no lease, or was paused, counts against no session. Not thread-safe.
  */
 final class SessionTimers {
 
@@ -20,12 +20,28 @@ final class SessionTimers {
     private final Set<Long> confirmed = new TreeSet<>();
     private final Set<Long> expired = new TreeSet<>();
 
+    private final long outageNanos;
+    private long observedNanos;
+    private boolean inherited;
     private boolean ended;
 
-    /** @param previousToken the token of the leadership entry before this one, or 0 if it is not known */
-    SessionTimers(long token, long previousToken) {
+    /**
+     * @param previousToken the token of the leadership entry before this one, or 0 if it is not known
+     * @param outageNanos the time between two calls of {@link #observe} that counts as an outage
+     */
+    SessionTimers(long token, long previousToken, long outageNanos) {
         this.token = token;
         this.previousToken = previousToken;
+        this.outageNanos = outageNanos;
+    }
+
+    /** Called with each tick under the lease. After an outage it only moves times forward, which is always safe. */
+    void observe(long nowNanos) {
+        long elapsed = nowNanos - observedNanos;
+        observedNanos = nowNanos;
+        if (elapsed >= outageNanos) {
+            renewedNanos.replaceAll((session, renewed) -> Math.min(nowNanos, renewed + elapsed));
+        }
     }
 
     long token() {
@@ -63,13 +79,15 @@ final class SessionTimers {
 
     /** Continues the timers of the direct predecessor. Any other report may lack the confirmations of a leader in between. */
     void inherit(SessionAges report, long receivedNanos) {
-        if (report.token() != previousToken) {
+        if (inherited || report.token() != previousToken) {
             return;
         }
+        inherited = true;
+        long reportedNanos = Math.max(receivedNanos, observedNanos - outageNanos);
         // A later session may have been confirmed here before it was applied, which leaves no record.
         report.ageNanos().headMap(token).forEach((session, age) -> {
             if (!confirmed.contains(session)) {
-                renewedNanos.merge(session, receivedNanos - age, Math::min);
+                renewedNanos.merge(session, reportedNanos - age, Math::min);
             }
         });
     }
@@ -77,6 +95,7 @@ final class SessionTimers {
     /** Refuses all further renewals, so that the returned report stays true. */
     SessionAges end(long nowNanos) {
         ended = true;
+        observe(nowNanos);
         SortedMap<Long, Long> ages = new TreeMap<>();
         renewedNanos.forEach((session, renewed) -> ages.put(session, nowNanos - renewed));
         return new SessionAges(token, ages);

@@ -37,6 +37,9 @@ public final class ClusterLeadership implements Grantor {
     /** Completes once there is a leader again after a handover. */
     private CompletableFuture<Void> takenOver = CompletableFuture.completedFuture(null);
 
+    /** The tenure that {@link #lapsed} has suspended. */
+    private @Nullable Tenure lapsed;
+
     /** The log's part in a handover. See {@link Grantor}. */
     interface Protocol {
 
@@ -87,8 +90,29 @@ public final class ClusterLeadership implements Grantor {
 
     /** Reports a tenure to the listeners, unless it admits no work because this node is shutting down. */
     public void elected(Tenure tenure) {
+        lapsed = null;
         if (!stopping) {
             local.elected(tenure);
+        }
+    }
+
+    /** Reports that an elected leader has lost its lease. Outside a handover, it may resume until a later leader is known. */
+    public void lapsed(Tenure tenure, String reason) {
+        if (local.isHandingOver()) {
+            local.revoked(tenure, reason);
+        } else {
+            lapsed = tenure;
+            local.suspend(reason);
+            endIfSucceeded(reason);
+        }
+    }
+
+    private void endIfSucceeded(String reason) {
+        Tenure tenure = lapsed;
+        Leader known = view.leader();
+        if (tenure != null && known != null && known.ballot().isAbove(tenure.ballot())) {
+            lapsed = null;
+            local.revoked(tenure, reason);
         }
     }
 
@@ -107,6 +131,7 @@ public final class ClusterLeadership implements Grantor {
     void leaderChanged(@Nullable Ballot leader, String reason) {
         local.leaderChanged(view.leaderChanged(leader, reason));
         if (leader != null) {
+            endIfSucceeded(reason);
             stopWaitingForSuccessor();
         }
     }

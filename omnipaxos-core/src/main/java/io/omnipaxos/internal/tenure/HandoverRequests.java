@@ -70,6 +70,10 @@ final class HandoverRequests {
     /** @param nextLeader completes with the pid of the node that takes over, or 0 */
     void handoverEnded(CompletableFuture<Long> nextLeader) {
         handingOver = false;
+        answer(nextLeader);
+    }
+
+    void answer(CompletableFuture<Long> nextLeader) {
         for (Request request : requests) {
             CompletableFuture<Void> unused = nextLeader.thenAccept(
                     next -> request.given().complete(request.successor() == 0 || request.successor() == next));

@@ -13,6 +13,7 @@ import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.NodeEvent;
@@ -47,6 +48,11 @@ public final class LocalLeadership implements Leadership {
 
     /** The last tenure that the listeners were told of. They see the end of no other. */
     private @Nullable Tenure announced;
+
+    /** The tenure that has begun and not ended, whether or not its lease holds. */
+    private volatile @Nullable Tenure retained;
+
+    private boolean suspended;
 
     /** The state that belongs to one start of the node. */
     private record Started(LeadershipContext context, HandoverRequests requests, MemoryRetry releaseFailure) {}
@@ -102,6 +108,8 @@ public final class LocalLeadership implements Leadership {
     /** Begins a tenure, whose lease has been published. Has no effect during a tenure. */
     public void elected(Tenure tenure) {
         announced = tenure;
+        retained = tenure;
+        suspended = false;
         listeners.elected(started().context().callbacks(), tenure);
     }
 
@@ -185,9 +193,45 @@ public final class LocalLeadership implements Leadership {
         return handover != null;
     }
 
+    /**
+     * Reports that the lease has run out, although the tenure may continue. The listeners see a revocation. A handover in
+     * progress goes on, but whoever asked for it is told that this node no longer leads. Can be repeated.
+     */
+    public void suspend(String reason) {
+        Tenure tenure = retained;
+        if (tenure != null && !suspended) {
+            suspended = true;
+            reportEnd(started(), tenure, reason);
+            if (handover != null) {
+                started().requests().answer(CompletableFuture.completedFuture(0L));
+            }
+        }
+    }
+
+    /** Elects a suspended tenure again if it admits work under the lease that has been published. Can be repeated. */
+    public void resume() {
+        Tenure tenure = retained;
+        if (tenure != null && suspended && admitsWork()) {
+            elected(tenure);
+        }
+    }
+
+    public boolean isSuspended() {
+        return suspended;
+    }
+
     /** Ends a tenure, whose lease has been withdrawn, after a handover or because the lease was lost. */
     public void revoked(Tenure tenure, String reason) {
         Started current = started();
+        retained = null;
+        if (!suspended) {
+            reportEnd(current, tenure, reason);
+        }
+        suspended = false;
+        endHandover(current);
+    }
+
+    private void reportEnd(Started current, Tenure tenure, String reason) {
         LeadershipContext context = current.context();
         CompletableFuture<Void> unused = listeners.revoked(context.callbacks(), reason);
         if (context.settings().interruptsOnLoss() && (handover == null || !handover.released)) {
@@ -205,7 +249,6 @@ public final class LocalLeadership implements Leadership {
                         }
                     });
         }
-        endHandover(current);
     }
 
     private void endHandover(Started current) {
@@ -221,6 +264,8 @@ public final class LocalLeadership implements Leadership {
     public void abort(String reason) {
         Started current = started;
         admissions.publish(null);
+        retained = null;
+        suspended = false;
         if (current != null) {
             CompletableFuture<Void> unused = listeners.revoked(current.context().callbacks(), reason);
             endHandover(current);
@@ -296,12 +341,21 @@ public final class LocalLeadership implements Leadership {
 
     @Override
     public boolean holdsLease(long fencingToken) {
-        Lease held = admissions.heldLease();
-        boolean holds = held != null && held.fencingToken() == fencingToken;
+        boolean holds = leaseState(fencingToken) == LeaseState.HELD;
         if (!holds && admissions.findBoundToken().equals(OptionalLong.of(fencingToken))) {
             admissions.noteDenial();
         }
         return holds;
+    }
+
+    @Override
+    public LeaseState leaseState(long fencingToken) {
+        Lease held = admissions.heldLease();
+        if (held != null) {
+            return held.fencingToken() == fencingToken ? LeaseState.HELD : LeaseState.ENDED;
+        }
+        Tenure tenure = retained;
+        return tenure != null && tenure.fencingToken() == fencingToken ? LeaseState.SUSPENDED : LeaseState.ENDED;
     }
 
     @Override
@@ -362,9 +416,13 @@ public final class LocalLeadership implements Leadership {
 
         @Override
         public CompletableFuture<Boolean> renew(long token) {
-            return holdsLease(token)
-                    ? request(grantor.pid(), false, true).thenApply(handedOver -> !holdsLease(token))
-                    : CompletableFuture.completedFuture(true);
+            return hasEnded(token)
+                    ? CompletableFuture.completedFuture(true)
+                    : request(grantor.pid(), false, true).thenApply(handedOver -> hasEnded(token));
+        }
+
+        private boolean hasEnded(long token) {
+            return leaseState(token) == LeaseState.ENDED;
         }
 
         @Override

@@ -188,7 +188,7 @@ public final class LockTable {
         return !kept.isEmpty() && kept.first().keepUntilMillis <= wallMillis;
     }
 
-    boolean isLevel3() {
+    public boolean isLevel3() {
         return level3;
     }
 

@@ -14,7 +14,7 @@ class SessionTimersTest {
 
     private static final Session SESSION = session(5);
 
-    private final SessionTimers timers = new SessionTimers(30, 20);
+    private final SessionTimers timers = new SessionTimers(30, 20, Long.MAX_VALUE / 2);
 
     @ParameterizedTest
     @CsvSource({"20, 5, 1040", "10, 5, 1100", "40, 5, 1100", "20, 35, 1100"})

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
@@ -239,6 +240,11 @@ public final class TestLeadership implements Leadership, AutoCloseable {
     @Override
     public boolean holdsLease(long fencingToken) {
         return namedWork.leadership(fencingToken).orElse(leadership).holdsLease(fencingToken);
+    }
+
+    @Override
+    public LeaseState leaseState(long fencingToken) {
+        return namedWork.leadership(fencingToken).orElse(leadership).leaseState(fencingToken);
     }
 
     @Override

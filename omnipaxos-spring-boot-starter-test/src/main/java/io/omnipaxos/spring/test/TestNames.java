@@ -12,6 +12,7 @@ import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
@@ -302,6 +303,11 @@ final class TestNames implements Leaderships, DynamicNames {
         @Override
         public boolean holdsLease(long fencingToken) {
             return own.holdsLease(fencingToken);
+        }
+
+        @Override
+        public LeaseState leaseState(long fencingToken) {
+            return own.leaseState(fencingToken);
         }
 
         @Override
