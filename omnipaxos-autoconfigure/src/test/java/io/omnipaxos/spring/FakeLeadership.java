@@ -4,6 +4,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import java.time.Duration;
 import java.util.List;
@@ -25,11 +26,15 @@ public final class FakeLeadership implements Leadership {
     private volatile Leader other;
     private volatile CompletableFuture<Boolean> handover = CompletableFuture.completedFuture(false);
 
+    private final AtomicInteger suspendedQueries = new AtomicInteger();
+    private volatile Runnable decision = () -> {};
+
     public static Leader leader(long pid) {
         return new Leader(pid, new Ballot(1, 1, 0, pid));
     }
 
     public FakeLeadership lead(long fencingToken) {
+        suspendedQueries.set(0);
         token = fencingToken;
         holdsLease = true;
         admits = true;
@@ -54,6 +59,22 @@ public final class FakeLeadership implements Leadership {
         admits = false;
         other = null;
         return this;
+    }
+
+    /** Suspends the leadership until its state has been queried a number of times, and then runs the decision. */
+    public void suspend(int queries, Runnable then) {
+        withoutLeader();
+        decision = then;
+        suspendedQueries.set(queries);
+    }
+
+    @Override
+    public LeaseState leaseState(long fencingToken) {
+        int remaining = suspendedQueries.getAndUpdate(count -> Math.max(0, count - 1));
+        if (remaining == 1) {
+            decision.run();
+        }
+        return remaining > 0 ? LeaseState.SUSPENDED : Leadership.super.leaseState(fencingToken);
     }
 
     /** From now on this becomes of requests to give leadership up. */

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The rules that keep a former holder from committing.
@@ -19,6 +20,9 @@ import java.util.function.LongSupplier;
  * verification follows the JPA flush and takes a shared row lock. So a successor's mark either came earlier and fails
  * the verification, or waits for the commit, and transactions of one holder do not wait for each other. A missing row
  * fails the verification, so the row of a lock that has ended can be deleted.
+ *
+ * <p>The check is needed once for each mark. While a checked mark is on the row, no later holder has begun a transaction, so a holder
+ * whose lease is suspended can go on using it.
  */
 final class FenceProtocol {
 
@@ -27,6 +31,7 @@ final class FenceProtocol {
     /**
      * Raises the row to a token, and returns the mark to verify. Each statement must commit by itself.
      *
+     * @param isChecked whether an earlier call has returned a mark
      * @param tokensRestart whether a higher token may come from an earlier life of the cluster
      * @throws StaleGrantException if the grant has ended or the row has a higher token
      */
@@ -35,11 +40,15 @@ final class FenceProtocol {
             Resource resource,
             long token,
             BooleanSupplier held,
+            Predicate<Mark> isChecked,
             boolean tokensRestart,
             LongSupplier incarnations)
             throws SQLException {
         while (true) {
             Mark found = rows.read(resource);
+            if (found != null && isChecked.test(found)) {
+                return found;
+            }
             // A token that was read while the grant is held does not come from a successor.
             if (found != null && found.token() > token && !(tokensRestart && held.getAsBoolean())) {
                 throw StaleGrantException.superseded(resource, token, found.token());

@@ -172,13 +172,19 @@ final class FencedDatabase {
         try {
             while (true) {
                 grant.requireNotStopped();
-                if (!grant.isHeld()) {
+                if (grant.hasEnded()) {
                     throw StaleGrantException.ended(grant.resource, grant.token);
                 }
                 try {
                     return execute(settings, busy, rows -> raise(grant, rows));
                 } catch (LockedException locked) {
                     lockedRows.await(grant, locked, start, mayHoldConnection());
+                } catch (StaleGrantException stale) {
+                    // A new mark cannot be used until the grant has resumed.
+                    if (stale.newestToken() > grant.token || !grant.awaitResumption()) {
+                        grant.requireNotStopped();
+                        throw stale;
+                    }
                 }
             }
         } catch (StaleGrantException stale) {
@@ -205,13 +211,16 @@ final class FencedDatabase {
         if (grant.databases.add(this) && grant.resource.kind() == Resource.Kind.LOCK) {
             sweepIfDue(rows, grant.settings);
         }
-        return FenceProtocol.raise(
+        Mark mark = FenceProtocol.raise(
                 rows,
                 grant.resource,
                 grant.token,
                 grant::isHeld,
+                found -> grant.marks.contains(found) && !grant.hasEnded(),
                 grant.settings.tokensRestart().getAsBoolean(),
                 INCARNATIONS::nextLong);
+        grant.marks.add(mark);
+        return mark;
     }
 
     private static String foreignTokenAdvice(FencingSettings settings) {

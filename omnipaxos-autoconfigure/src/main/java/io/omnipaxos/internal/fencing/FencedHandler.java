@@ -68,7 +68,7 @@ final class FencedHandler implements HandlerFencing {
     public @Nullable Object proceed(
             String key, Leadership leadership, long token, @Nullable JobRun run, Continuation handler)
             throws Throwable {
-        Grant grant = new Grant(settings, fence(key), token, () -> leadership.holdsLease(token), run);
+        Grant grant = new Grant(settings, fence(key), token, () -> leadership.leaseState(token), run);
         Continuation own = () -> FencedCall.proceedToMethod(handler, method, managers);
         try {
             return FencedCall.proceed(method.isTransactionalHandler() ? () -> inTransaction(own) : own, method, grant);

@@ -4,6 +4,8 @@ import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.leadership.LeaseState;
+import io.omnipaxos.lock.FencedLock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -79,6 +81,16 @@ final class FencedTransaction {
 
     boolean willVerify(Grant grant, FencedDatabase database) {
         return isPendingIn(database) && verifies(grant);
+    }
+
+    /** A read-only transaction may not verify its rows. */
+    boolean verifiesAtCommit(FencedLock lock) {
+        return !execution.isReadOnly()
+                && fences.stream()
+                        .map(Fence::grant)
+                        .anyMatch(grant -> grant.token == lock.fencingToken()
+                                && grant.resource.equals(
+                                        Resource.of(grant.settings.clusterId(), Resource.Kind.LOCK, lock.key())));
     }
 
     private boolean verifies(Grant grant) {
@@ -308,7 +320,7 @@ final class FencedTransaction {
                 // commit.
                 flush(status);
             }
-            StaleGrantException refusal = abortable == null ? null : abortable.refusal();
+            RuntimeException refusal = abortable == null ? null : abortable.refusal();
             if (refusal != null) {
                 throw fences.get(0).grant().refuse(refusal);
             }
@@ -367,7 +379,7 @@ final class FencedTransaction {
             }
         } catch (SQLException failure) {
             // Above READ COMMITTED, a row that has changed since the snapshot is reported as a serialization failure.
-            if (!grant.isHeld()) {
+            if (grant.hasEnded()) {
                 StaleGrantException stale = StaleGrantException.ended(grant.resource, grant.token);
                 stale.initCause(failure);
                 throw grant.refuse(stale);
@@ -419,14 +431,14 @@ final class FencedTransaction {
     /** The failed rollback of an aborted connection would hide the exception on which the caller relies. */
     private void explainAbort(Throwable failure) {
         for (Fence fence : fences) {
-            RuntimeException reason = fence.grant().reasonForAbort();
-            if (reason != null) {
+            if (fence.grant().stateOfTransaction(true) == LeaseState.ENDED) {
+                RuntimeException reason = fence.grant().reasonForAbort();
                 reason.initCause(failure);
                 throw RunProgress.refuse(reason);
             }
         }
-        // The lease may have resumed since the abort.
-        StaleGrantException refusal = abortable == null ? null : abortable.refusal();
+        // The grant may be suspended, or have resumed since the abort.
+        RuntimeException refusal = abortable == null ? null : abortable.refusal();
         if (refusal != null) {
             throw RunProgress.refuse(refusal);
         }

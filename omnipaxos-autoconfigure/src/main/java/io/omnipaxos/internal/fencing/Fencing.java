@@ -55,6 +55,12 @@ public final class Fencing {
         }
     }
 
+    /** Whether the calling thread's innermost transaction is fenced with a lock. */
+    static boolean verifiesAtCommit(FencedLock lock) {
+        List<FencedTransaction> open = JDBC_PRESENT ? ManagerListener.open() : List.of();
+        return !open.isEmpty() && open.get(open.size() - 1).verifiesAtCommit(lock);
+    }
+
     /** Sets what runs whenever a fenced method or job is declared, and before each call of a fenced method. */
     public void onUse(Runnable action) {
         onUse = action;
@@ -82,7 +88,7 @@ public final class Fencing {
         return FencedCall.proceed(
                 invocation::proceed,
                 method,
-                new Grant(settings, resource, token, () -> leadership.holdsLease(token), run));
+                new Grant(settings, resource, token, () -> leadership.leaseState(token), run));
     }
 
     /** Continues an exclusive call that has its lock, outside its transaction. */
@@ -99,7 +105,7 @@ public final class Fencing {
         }
         Resource resource = Resource.of(settings.clusterId(), Resource.Kind.LOCK, lock.key());
         return FencedCall.proceed(
-                invocation::proceed, method, new Grant(settings, resource, lock.fencingToken(), lock::isHeld, run));
+                invocation::proceed, method, new Grant(settings, resource, lock.fencingToken(), lock::leaseState, run));
     }
 
     /** Continues a guarded call directly within its transaction. Other advice may still retry the method, or catch its exception. */

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LockLostException;
 import java.util.Comparator;
@@ -9,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The leadership or lock of one fenced call. It travels in the {@link WorkContext}. Thread-safe. */
@@ -32,16 +33,19 @@ final class Grant {
     /** Whether the job's method is running. Transactions that begin meanwhile are not its own. */
     final AtomicBoolean isInMethod = new AtomicBoolean();
 
-    private final BooleanSupplier held;
+    /** The marks that were on their row while the grant was held. */
+    final Set<FenceRows.Mark> marks = ConcurrentHashMap.newKeySet();
+
+    private final Supplier<LeaseState> lease;
     private volatile boolean released;
-    private volatile boolean wasLost;
+    private volatile LeaseState stateAtRelease = LeaseState.HELD;
     private volatile boolean hasTransactions;
 
-    Grant(FencingSettings settings, Resource resource, long token, BooleanSupplier held, @Nullable JobRun run) {
+    Grant(FencingSettings settings, Resource resource, long token, Supplier<LeaseState> lease, @Nullable JobRun run) {
         this.settings = settings;
         this.resource = resource;
         this.token = token;
-        this.held = held;
+        this.lease = lease;
         this.run = run;
     }
 
@@ -84,24 +88,50 @@ final class Grant {
                                 settings,
                                 Resource.of(settings.clusterId(), Resource.Kind.JOB, run.jobName()),
                                 token,
-                                held,
+                                lease,
                                 run));
     }
 
     boolean isHeld() {
-        return !released && held.getAsBoolean();
+        return state() == LeaseState.HELD;
+    }
+
+    boolean hasEnded() {
+        return state() == LeaseState.ENDED;
+    }
+
+    private LeaseState state() {
+        return released ? LeaseState.ENDED : lease.get();
+    }
+
+    /** Waits while the grant is suspended, and returns whether it is held. */
+    boolean awaitResumption() {
+        return Suspensions.await(() -> isStopped() ? LeaseState.ENDED : state()) == LeaseState.HELD;
     }
 
     /** The call of a lock has ended, so tasks that inherited the grant can begin no more transactions. */
     void release() {
-        wasLost = !held.getAsBoolean();
+        stateAtRelease = lease.get();
         released = true;
     }
 
-    /** The end of a lock's call is no loss. A caller's transaction keeps the lock after that, which only the log shows. */
-    boolean isLost(boolean isJoined) {
-        return !isHeld()
-                && (!released || wasLost || (isJoined && settings.hasEnded().test(token)));
+    /**
+     * Returns the state that decides whether an open transaction is aborted. A stop of the run ends the grant, but the end of a lock's
+     * call does not. A caller's transaction keeps the lock after that, which only the log shows.
+     */
+    LeaseState stateOfTransaction(boolean isJoined) {
+        if (isStopped()) {
+            return LeaseState.ENDED;
+        }
+        LeaseState state = lease.get();
+        if (!released) {
+            return state;
+        }
+        return isJoined && settings.hasEnded().test(token) ? LeaseState.ENDED : stateAtRelease;
+    }
+
+    boolean isStopped() {
+        return run != null && run.isStopped();
     }
 
     boolean isReleased() {
@@ -123,14 +153,10 @@ final class Grant {
         }
     }
 
-    /** Returns why the transactions of this grant are aborted, or null if they are not. */
-    @Nullable
+    /** Returns the exception for a transaction of this grant that was aborted. */
     RuntimeException reasonForAbort() {
         if (run != null && run.isStopped()) {
             return StaleGrantException.stopped(job(run), token);
-        }
-        if (!isLost(true)) {
-            return null;
         }
         return resource.kind() == Resource.Kind.LOCK
                 ? new LockLostException(
@@ -142,7 +168,7 @@ final class Grant {
      * Tells the run that a transaction was refused, and returns the exception to throw. A task that merely outlives the call of its lock
      * does not cost the run its other work.
      */
-    StaleGrantException refuse(StaleGrantException stale) {
+    RuntimeException refuse(RuntimeException stale) {
         return released && joined.isEmpty() ? stale : RunProgress.refuse(stale);
     }
 }

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.leadership.LeaseState;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.Set;
@@ -16,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Aborts the fenced transactions of one database whose grant has ended, so that they keep no locks on the server. A lease ends
- * without an event, so a thread checks the grants for as long as transactions are open. Thread-safe.
+ * Aborts the fenced transactions of one database whose grant has ended or stays suspended, so that they keep no locks on the
+ * server. A lease ends without an event, so a thread checks the grants for as long as transactions are open. Thread-safe.
  */
 final class OpenTransactions {
 
@@ -102,33 +103,35 @@ final class OpenTransactions {
 
         private final Grant grant;
         private final boolean isJoined;
-        private volatile @Nullable Long endedAtNanos;
+        private volatile @Nullable Long lapsedAtNanos;
 
         Watch(Grant grant, boolean isJoined) {
             this.grant = grant;
             this.isJoined = isJoined;
         }
 
-        /** Returns null unless the grant has ended, and its transaction has had time to complete. */
-        @Nullable
-        StaleGrantException check(long nowNanos, boolean atOnce) {
-            JobRun stopped = grant.run != null && grant.run.isStopped() ? grant.run : null;
-            if (stopped == null && !grant.isLost(isJoined)) {
-                endedAtNanos = null;
-                return null;
+        /** Returns whether the grant is not held, and its transaction has had time to complete. */
+        boolean isOverdue(long nowNanos, boolean atOnce) {
+            LeaseState state = grant.stateOfTransaction(isJoined);
+            if (state == LeaseState.HELD) {
+                lapsedAtNanos = null;
+                return false;
             }
-            Long since = endedAtNanos;
+            Long since = lapsedAtNanos;
             if (since == null) {
                 since = nowNanos;
-                endedAtNanos = since;
+                lapsedAtNanos = since;
             }
-            boolean canCommit = stopped == null && grant.resource.kind() != Resource.Kind.LOCK;
-            if (!atOnce && nowNanos - since < (canCommit ? TIME_TO_COMMIT : TIME_TO_ROLL_BACK).toNanos()) {
-                return null;
+            return atOnce || nowNanos - since >= timeToComplete(state).toNanos();
+        }
+
+        private Duration timeToComplete(LeaseState state) {
+            if (state == LeaseState.SUSPENDED) {
+                return Suspensions.LIMIT;
             }
-            return stopped != null
-                    ? StaleGrantException.stopped(grant.job(stopped), grant.token)
-                    : StaleGrantException.ended(grant.resource, grant.token);
+            return grant.isStopped() || grant.resource.kind() == Resource.Kind.LOCK
+                    ? TIME_TO_ROLL_BACK
+                    : TIME_TO_COMMIT;
         }
     }
 
@@ -139,7 +142,7 @@ final class OpenTransactions {
         private final Runnable abort;
         private final Queue<Watch> watches = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean isAborting = new AtomicBoolean();
-        private volatile @Nullable StaleGrantException refusal;
+        private volatile @Nullable RuntimeException refusal;
 
         private Entry(BooleanSupplier isConnected, Runnable abort) {
             this.isConnected = isConnected;
@@ -166,16 +169,15 @@ final class OpenTransactions {
 
         /** Returns why the transaction was aborted, or null if it was not. */
         @Nullable
-        StaleGrantException refusal() {
+        RuntimeException refusal() {
             return refusal;
         }
 
         private CompletableFuture<?> check(long nowNanos, boolean atOnce) {
             for (Watch watch : watches) {
                 try {
-                    StaleGrantException ended = watch.check(nowNanos, atOnce);
-                    if (ended != null && isAborting.compareAndSet(false, true)) {
-                        return CompletableFuture.runAsync(() -> abort(watch.grant, ended), aborts);
+                    if (watch.isOverdue(nowNanos, atOnce) && isAborting.compareAndSet(false, true)) {
+                        return CompletableFuture.runAsync(() -> abort(watch.grant), aborts);
                     }
                 } catch (RuntimeException failure) {
                     LOGGER.debug("Could not check the grant of '{}'", watch.grant.resource, failure);
@@ -184,19 +186,19 @@ final class OpenTransactions {
             return CompletableFuture.completedFuture(true);
         }
 
-        private synchronized void abort(Grant grant, StaleGrantException reason) {
+        private synchronized void abort(Grant grant) {
             if (!isConnected.getAsBoolean() || !open.remove(this)) {
                 isAborting.set(false);
                 return;
             }
-            refusal = reason;
+            refusal = grant.reasonForAbort();
             LOGGER.warn(
                     "Aborted the connection of a transaction of '{}' with token {}, because {}",
                     grant.run == null ? grant.resource : grant.job(grant.run),
                     grant.token,
-                    grant.run != null && grant.run.isStopped()
+                    grant.isStopped()
                             ? "its run was stopped"
-                            : "its leadership or lock has ended");
+                            : "its leadership or lock has ended, or was suspended for too long");
             try {
                 abort.run();
             } catch (RuntimeException failure) {

@@ -55,8 +55,8 @@
  *
  * <h2>The end of a grant</h2>
  *
- * <p>{@link io.omnipaxos.internal.fencing.OpenTransactions} aborts the transactions of a grant that has ended. It costs a transaction no
- * statement.
+ * <p>{@link io.omnipaxos.internal.fencing.OpenTransactions} aborts the transactions of a grant that has ended, or that stays
+ * {@linkplain io.omnipaxos.internal.fencing.Suspensions suspended}. It costs a transaction no statement.
  *
  * <h2>Checks</h2>
  *

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.locks;
 
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,7 +66,7 @@ final class HeldLock {
     synchronized boolean isRetainedFor(Thread thread) {
         return open == null
                 && !released
-                && lock.isHeld()
+                && lock.leaseState() != LeaseState.ENDED
                 && transactions.stream().allMatch(transaction -> transaction.belongsTo(thread));
     }
 
@@ -116,6 +117,11 @@ final class HeldLock {
         }
 
         @Override
+        public LeaseState leaseState() {
+            return equals(open) ? lock.leaseState() : LeaseState.ENDED;
+        }
+
+        @Override
         public Admission.Scope bind() {
             return lock.bind();
         }
@@ -123,7 +129,7 @@ final class HeldLock {
         @Override
         public CompletableFuture<Boolean> keepUntil(Instant instant) {
             synchronized (HeldLock.this) {
-                if (!isHeld()) {
+                if (!equals(open)) {
                     return CompletableFuture.completedFuture(false);
                 }
                 keepUntil = instant;
@@ -134,7 +140,7 @@ final class HeldLock {
         @Override
         public boolean releaseAfter(Duration delay) {
             synchronized (HeldLock.this) {
-                if (!isHeld()) {
+                if (!equals(open)) {
                     return false;
                 }
                 expires = true;
@@ -164,9 +170,9 @@ final class HeldLock {
                     if (endIfUnused()) {
                         reactive.checkRelease(lock.key(), reactiveEndedBefore);
                     } else {
-                        boolean held = lock.isHeld();
-                        deferred = held;
-                        if (held) {
+                        LeaseState state = lock.leaseState();
+                        deferred = state == LeaseState.HELD;
+                        if (state != LeaseState.ENDED) {
                             retained.put(lock.key(), HeldLock.this);
                         }
                     }

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.locks;
 
+import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.LockLostException;
@@ -133,7 +134,7 @@ final class LockingTransaction implements TransactionSynchronization {
     /** Not with a {@code TransactionException}, after which Spring would not roll back. */
     void verify() {
         for (HeldLock grant : grants()) {
-            if (!grant.lock().isHeld()) {
+            if (!Suspensions.confirm(grant.lock())) {
                 throw RunProgress.refuse(new LockLostException(
                         grant.lock().key(),
                         "Lock '" + grant.lock().key() + "' was lost before its transaction could commit, so the"

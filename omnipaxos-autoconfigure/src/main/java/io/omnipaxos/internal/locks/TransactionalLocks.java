@@ -158,7 +158,7 @@ public final class TransactionalLocks implements FencedLocks {
                     if (kept) {
                         deliver(lock);
                     } else {
-                        withdraw(lock);
+                        OpenLocks.withdraw(lock);
                         result.completeExceptionally(new LockException(
                                 LockException.Reason.UNAVAILABLE,
                                 "Lock '" + key + "' was not acquired: it was lost, or the log is unavailable",
@@ -170,14 +170,8 @@ public final class TransactionalLocks implements FencedLocks {
 
         private void deliver(FencedLock lock) {
             if (!result.complete(Optional.of(lock))) {
-                withdraw(lock);
+                OpenLocks.withdraw(lock);
             }
-        }
-
-        /** Ends an acquisition that its caller does not know of. */
-        private void withdraw(FencedLock lock) {
-            CompletableFuture<Boolean> unused = lock.keepUntil(Instant.EPOCH);
-            unused = lock.release();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.once;
 
 import io.omnipaxos.internal.fencing.JobRun;
+import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
@@ -46,7 +47,7 @@ public final class Attempt implements JobRun {
     }
 
     private void verifyHeld() {
-        if (!lock.isHeld()) {
+        if (!Suspensions.confirm(lock)) {
             throw RunProgress.refuse(new LockLostException(
                     lock.key(), "Run-once work '" + id() + "' has lost its lock, so its transaction is rolled back"));
         }

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.once;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -144,7 +145,7 @@ final class Attempts implements AutoCloseable {
         RunOnceRecord ended = attempt.ended(failure);
         if (failure != null) {
             LOGGER.warn("Run-once work '{}' has failed, and its next call runs it again: {}", ended.id(), failure);
-        } else if (!attempt.lock().isHeld()) {
+        } else if (attempt.lock().leaseState() == LeaseState.ENDED) {
             LOGGER.warn("Run-once work '{}' lost its lock before it ended, so another node may run it too", ended.id());
         }
         boolean interrupted = Thread.interrupted();
@@ -184,7 +185,7 @@ final class Attempts implements AutoCloseable {
                         // The node outlives this bean, and waits for the lock before it stops.
                         do {
                             waiter.pause(RETRY_PAUSE);
-                        } while (!tryRecord(ended) && (!closed || lock.isHeld()));
+                        } while (!tryRecord(ended) && (!closed || lock.leaseState() != LeaseState.ENDED));
                     } catch (RuntimeException failure) {
                         LOGGER.warn("Run-once work '{}' cannot be recorded: {}", ended.id(), failure.toString());
                     }

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.locks.OpenLocks;
 import io.omnipaxos.internal.locks.TransactionalLocks;
 import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.leadership.Leaderships;
@@ -78,12 +79,12 @@ class NamesConfiguration {
             ObjectProvider<NodeLifespan> omniPaxosNodeLifespan, ObjectProvider<Coordinator> omniPaxosCoordinator) {
         NodeLifespan lifespan = omniPaxosNodeLifespan.getIfAvailable();
         if (lifespan != null) {
-            return TransactionalLocks.of(lifespan.locks());
+            return TransactionalLocks.of(new OpenLocks(lifespan.locks()));
         }
         Coordinator coordinator = omniPaxosCoordinator.getIfAvailable();
         return coordinator == null
                 ? new NoCoordination(DisabledConfiguration.REASON).locks()
-                : TransactionalLocks.of(coordinator.locks());
+                : TransactionalLocks.of(new OpenLocks(coordinator.locks()));
     }
 
     /** For auto-configurations that also work with nothing but a {@code Leadership} bean. */

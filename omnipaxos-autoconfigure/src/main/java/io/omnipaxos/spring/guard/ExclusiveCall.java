@@ -1,8 +1,10 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.LockLostException;
@@ -27,6 +29,10 @@ final class ExclusiveCall implements GuardedCall {
     private final AtomicBoolean ended = new AtomicBoolean();
 
     private volatile boolean resultVerified;
+
+    /** Whether the call has stopped waiting for its suspended lock. */
+    private volatile boolean gaveUp;
+
     private boolean committing;
     private boolean cancelled;
 
@@ -56,10 +62,12 @@ final class ExclusiveCall implements GuardedCall {
         return shared;
     }
 
-    /** @throws LockLostException if the lock is no longer held */
+    /** @throws LockLostException if the lock has ended */
     @Override
     public Admission.Scope bind() {
-        verifyHeld();
+        if (isLost()) {
+            throw lost();
+        }
         Admission.Scope token = lock.bind();
         Admission.Scope chain =
                 CallChain.current().plus(new CallChain(List.of(this))).bind();
@@ -73,6 +81,18 @@ final class ExclusiveCall implements GuardedCall {
 
     FencedLock lock() {
         return lock;
+    }
+
+    @Override
+    public CompletableFuture<?> decision() {
+        return resultVerified || gaveUp
+                ? GuardedCall.super.decision()
+                : Suspensions.decision(lock).thenAccept(this::giveUpUnless);
+    }
+
+    /** Precedes a reactive attempt, whose result is verified anew. */
+    void forgetResult() {
+        resultVerified = false;
     }
 
     /** Checks only once: after the first check, the method's transaction may have committed. */
@@ -92,14 +112,29 @@ final class ExclusiveCall implements GuardedCall {
     }
 
     void verifyHeld() {
-        if (!lock.isHeld()) {
+        if (!confirm()) {
             throw lost();
         }
     }
 
+    private boolean confirm() {
+        giveUpUnless(!gaveUp && Suspensions.confirm(lock));
+        return !gaveUp;
+    }
+
+    private void giveUpUnless(boolean held) {
+        if (!held) {
+            gaveUp = true;
+        }
+    }
+
+    private boolean isLost() {
+        return gaveUp || lock.leaseState() == LeaseState.ENDED;
+    }
+
     /** Returns what to throw for a failure of the method. Its own exception might let the transaction commit without the lock. */
     Throwable failureOf(Throwable thrown) {
-        if (thrown instanceof LockLostException || thrown instanceof Error || lock.isHeld()) {
+        if (thrown instanceof LockLostException || thrown instanceof Error || confirm()) {
             return thrown;
         }
         LockLostException lost = lost();
@@ -148,7 +183,7 @@ final class ExclusiveCall implements GuardedCall {
         if (!ended.compareAndSet(false, true)) {
             return false;
         }
-        boolean lost = !lock.isHeld();
+        boolean lost = isLost();
         if (lost) {
             LOGGER.warn(
                     "{} lost lock '{}' with token {} before it ended. Only fenced writes were protected from then on",

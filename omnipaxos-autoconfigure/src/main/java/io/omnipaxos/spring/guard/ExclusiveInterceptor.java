@@ -121,8 +121,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
     /** The result completes after the release, so that a call which follows it does not find the lock taken. */
     private static CompletableFuture<?> endAfter(CompletionStage<?> stage, ExclusiveCall call) {
         CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
-        stage.whenComplete((value, thrown) -> {
-            Throwable failure = thrown == null ? failureOfResult(call) : thrown;
+        stage.whenComplete((value, thrown) -> failureOfResult(call, thrown).thenAccept(failure -> {
             CompletableFuture<?> unused = call.end(failure).thenRun(() -> {
                 if (failure == null) {
                     result.complete(value);
@@ -130,8 +129,15 @@ final class ExclusiveInterceptor implements MethodInterceptor {
                     result.completeExceptionally(failure);
                 }
             });
-        });
+        }));
         return result;
+    }
+
+    private static CompletionStage<@Nullable Throwable> failureOfResult(
+            ExclusiveCall call, @Nullable Throwable thrown) {
+        return thrown == null
+                ? call.decision().<@Nullable Throwable>thenApply(decided -> failureOfResult(call))
+                : CompletableFuture.<@Nullable Throwable>completedFuture(thrown);
     }
 
     private static @Nullable Throwable failureOfResult(ExclusiveCall call) {

@@ -14,6 +14,11 @@ interface GuardedCall {
     /** Registers an action that cancels the work. It receives the failure to report. */
     default void onInterrupt(Consumer<RuntimeException> action) {}
 
+    /** Completes once {@link #verifyResult} would not block. Never fails. */
+    default CompletableFuture<?> decision() {
+        return CompletableFuture.completedFuture(true);
+    }
+
     /** Throws if the work has produced a result that its caller must not rely on. */
     default void verifyResult() {}
 

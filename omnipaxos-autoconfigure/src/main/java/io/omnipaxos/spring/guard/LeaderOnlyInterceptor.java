@@ -2,6 +2,7 @@ package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.fencing.JobRun;
+import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
@@ -187,6 +188,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
     /** Work that the node itself begins waits for its first leader: the next time may be tomorrow. */
     private Admission admit(MethodInvocation invocation, String name, Leadership current) {
+        if (rules.of(invocation).execution(invocation.getMethod()) == Execution.IMMEDIATE) {
+            // A call from running work is part of that work, which continues after a suspension.
+            current.findFencingToken().ifPresent(token -> Suspensions.await(() -> current.leaseState(token)));
+        }
         try {
             return current.admit();
         } catch (NotLeaderException refused) {

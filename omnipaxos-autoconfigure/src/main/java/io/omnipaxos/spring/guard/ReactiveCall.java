@@ -66,18 +66,32 @@ final class ReactiveCall {
             if (call == null) {
                 return Flux.<Object>from(publisher);
             }
-            call.beginAttempt();
-            return Flux.<Object>from(publisher)
-                    .onErrorMap(failure -> {
+            Flux<Object> attempt = Flux.<Object>from(publisher)
+                    .onErrorResume(failure -> whenDecided(call, () -> {
                         call.beginCommit();
-                        return call.failureOf(failure);
-                    })
-                    .concatWith(Mono.fromRunnable(() -> {
+                        return Mono.error(call.failureOf(failure));
+                    }))
+                    .concatWith(whenDecided(call, () -> {
                         call.beginCommit();
-                        call.verifyResult();
+                        return Mono.fromRunnable(call::verifyResult);
                     }));
+            call.forgetResult();
+            return whenDecided(call, () -> {
+                call.beginAttempt();
+                return attempt;
+            });
         });
         return result instanceof Mono ? verified.singleOrEmpty() : verified;
+    }
+
+    /** Defers a step that would block while the call's lock is suspended. */
+    private static Flux<Object> whenDecided(GuardedCall call, Supplier<Publisher<Object>> step) {
+        return Flux.defer(() -> {
+            CompletableFuture<?> decision = call.decision();
+            return decision.isDone()
+                    ? step.get()
+                    : Mono.fromFuture(decision, true).thenMany(Flux.defer(step));
+        });
     }
 
     private static CallChain chainOf(ContextView subscriber) {
@@ -119,8 +133,8 @@ final class ReactiveCall {
     }
 
     private Flux<Object> run(GuardedCall call, Surrounding surrounding) {
-        Flux<Object> work =
-                untilInterrupted(invoke(call, surrounding), call).concatWith(Mono.fromRunnable(call::verifyResult));
+        Flux<Object> work = untilInterrupted(invoke(call, surrounding), call)
+                .concatWith(whenDecided(call, () -> Mono.fromRunnable(call::verifyResult)));
         // An unconfined caller would be queued on the function's thread, and resume there in the function's context.
         Flux<Object> signals = execution == Execution.SUSPENDING ? work.publishOn(Schedulers.boundedElastic()) : work;
         return signalIn(surrounding, signals)

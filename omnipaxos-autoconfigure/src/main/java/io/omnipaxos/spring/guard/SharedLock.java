@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import java.time.Duration;
@@ -98,6 +99,11 @@ final class SharedLock implements FencedLocks {
         }
 
         @Override
+        public LeaseState leaseState() {
+            return returned.get() ? LeaseState.ENDED : lock.leaseState();
+        }
+
+        @Override
         public Admission.Scope bind() {
             return lock.bind();
         }
@@ -114,7 +120,7 @@ final class SharedLock implements FencedLocks {
 
         @Override
         public CompletableFuture<Boolean> release() {
-            boolean held = isHeld();
+            boolean held = leaseState() == LeaseState.HELD;
             return returned.compareAndSet(false, true) && passOn()
                     ? lock.release()
                     : CompletableFuture.completedFuture(held);

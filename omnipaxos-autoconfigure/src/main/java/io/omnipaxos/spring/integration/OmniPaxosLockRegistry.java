@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.integration;
 
+import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
@@ -85,9 +86,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
         isOwnerCheckScheduled.set(false);
         holds.forEach((owner, hold) -> {
             if (owner.thread().isAlive()) {
-                if (hold.lock().isHeld()) {
-                    scheduleOwnerCheck();
-                }
+                scheduleOwnerCheck();
             } else if (holds.remove(owner) != null) {
                 LOGGER.warn(
                         "Releasing lock '{}', because its thread '{}' has terminated without unlocking it. Call unlock() in a finally block",
@@ -149,7 +148,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
             if (hold == null) {
                 return false;
             }
-            if (!hold.lock().isHeld()) {
+            if (!Suspensions.confirm(hold.lock())) {
                 throw lost();
             }
             holds.put(owner(), new Hold(hold.lock(), hold.count() + 1));
@@ -170,7 +169,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
             if (hold == null) {
                 throw new IllegalMonitorStateException("The current thread does not hold lock '" + key + "'");
             }
-            boolean wasHeld = hold.lock().isHeld();
+            boolean wasHeld = Suspensions.confirm(hold.lock());
             if (hold.count() > 1) {
                 holds.put(owner(), new Hold(hold.lock(), hold.count() - 1));
             } else {

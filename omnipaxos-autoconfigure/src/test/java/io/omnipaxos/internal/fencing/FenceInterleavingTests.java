@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,7 @@ class FenceInterleavingTests {
         NONE,
         NO_RAISE,
         NO_LEASE_CHECK,
+        ANY_MARK_OF_THE_TOKEN,
         NO_VERIFICATION,
         NO_ROW_LOCK,
         SAME_INCARNATION,
@@ -94,6 +96,7 @@ class FenceInterleavingTests {
     @CsvSource({
         "NO_RAISE, LATE_COMMIT",
         "NO_LEASE_CHECK, LATE_COMMIT",
+        "ANY_MARK_OF_THE_TOKEN, LATE_COMMIT",
         "NO_VERIFICATION, LATE_COMMIT",
         "NO_ROW_LOCK, LATE_COMMIT",
         "SAME_INCARNATION, LATE_COMMIT",
@@ -228,14 +231,24 @@ class FenceInterleavingTests {
             }
         }
 
-        private void transact() throws SQLException {
-            Mark mark = FenceProtocol.raise(
+        private Mark raise(Predicate<Mark> isChecked) throws SQLException {
+            return FenceProtocol.raise(
                     this,
                     LOCK,
                     actor.token,
                     () -> defect == Defect.NO_LEASE_CHECK || step(() -> before.holder() == actor.token),
+                    isChecked,
                     search.tokensRestart,
                     () -> defect == Defect.SAME_INCARNATION ? 0 : 100L * actor.ordinal() + position);
+        }
+
+        private void transact() throws SQLException {
+            Mark ahead = raise(found -> false);
+            // The second raise may come during a suspension, which hides from the holder whether it has a successor.
+            Mark mark = actor == Actor.FIRST
+                    ? raise(found ->
+                            defect == Defect.ANY_MARK_OF_THE_TOKEN ? found.token() == actor.token : found.equals(ahead))
+                    : ahead;
             step(() -> {
                 newestReader = Math.max(newestReader, actor.token);
                 return true;

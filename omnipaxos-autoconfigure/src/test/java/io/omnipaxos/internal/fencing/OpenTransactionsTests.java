@@ -2,16 +2,18 @@ package io.omnipaxos.internal.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.leadership.LeaseState;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The test calls the checks itself, with its own clock. */
 class OpenTransactionsTests {
 
-    private final AtomicBoolean held = new AtomicBoolean(true);
+    private final AtomicReference<LeaseState> state = new AtomicReference<>(LeaseState.HELD);
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private final AtomicInteger aborts = new AtomicInteger();
     private final OpenTransactions open = new OpenTransactions(task -> {}, Runnable::run);
@@ -27,7 +29,7 @@ class OpenTransactionsTests {
         entry.watch(grant(Resource.Kind.LEADER), false);
         assertThat(abortsAt(100)).isZero();
 
-        held.set(false);
+        state.set(LeaseState.ENDED);
 
         assertThat(abortsAt(200, 209)).isZero();
         assertThat(abortsAt(210, 211)).isOne();
@@ -35,11 +37,25 @@ class OpenTransactionsTests {
     }
 
     @Test
+    void eachSuspensionMayLastFortyFiveSeconds() {
+        entry.watch(grant(Resource.Kind.LOCK), false);
+        state.set(LeaseState.SUSPENDED);
+        assertThat(abortsAt(0, 44)).isZero();
+        state.set(LeaseState.HELD);
+        assertThat(abortsAt(45)).isZero();
+
+        state.set(LeaseState.SUSPENDED);
+
+        assertThat(abortsAt(100, 144)).isZero();
+        assertThat(abortsAt(145)).isOne();
+    }
+
+    @Test
     void joinedTransactionOutlastsItsCallUntilTheLockEndsInTheLog() {
         Grant grant = grant(Resource.Kind.LOCK);
         entry.watch(grant, true);
         grant.release();
-        held.set(false);
+        state.set(LeaseState.ENDED);
         assertThat(abortsAt(0, 100)).isZero();
 
         hasEnded.set(true);
@@ -51,7 +67,7 @@ class OpenTransactionsTests {
     void lazyConnectionIsAbortedOnceItHasATarget() {
         AtomicBoolean isConnected = new AtomicBoolean();
         open.entry(isConnected::get, aborts::incrementAndGet).watch(grant(Resource.Kind.LOCK), false);
-        held.set(false);
+        state.set(LeaseState.ENDED);
         assertThat(abortsAt(0, 100)).isZero();
 
         isConnected.set(true);
@@ -62,7 +78,7 @@ class OpenTransactionsTests {
     @Test
     void releasedConnectionIsNotAborted() {
         entry.watch(grant(Resource.Kind.LOCK), false);
-        held.set(false);
+        state.set(LeaseState.ENDED);
         assertThat(abortsAt(0)).isZero();
 
         entry.release();
@@ -76,7 +92,7 @@ class OpenTransactionsTests {
         open.close();
         assertThat(aborts).hasValue(0);
 
-        held.set(false);
+        state.set(LeaseState.ENDED);
         open.close();
 
         assertThat(aborts).hasValue(1);
@@ -98,6 +114,6 @@ class OpenTransactionsTests {
                 url -> false,
                 () -> false,
                 token -> hasEnded.get());
-        return new Grant(settings, Resource.of("app", kind, ""), 1, held::get, null);
+        return new Grant(settings, Resource.of("app", kind, ""), 1, state::get, null);
     }
 }

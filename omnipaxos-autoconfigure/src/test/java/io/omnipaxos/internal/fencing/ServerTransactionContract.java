@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LockLostException;
 import java.sql.Connection;
@@ -244,7 +245,7 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
     }
 
     private static Grant lock(FencingSettings settings, String key) {
-        return new Grant(settings, Resource.of("app", Resource.Kind.LOCK, key), 1, () -> true, null);
+        return new Grant(settings, Resource.of("app", Resource.Kind.LOCK, key), 1, () -> LeaseState.HELD, null);
     }
 
     /** Stands for a holder of an earlier release, which nothing ends. */

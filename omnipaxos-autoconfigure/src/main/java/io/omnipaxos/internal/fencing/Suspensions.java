@@ -1,0 +1,64 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.leadership.LeaseState;
+import io.omnipaxos.lock.FencedLock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** Lets running work wait until its suspended leadership or lock has resumed or ended. Loads without Spring JDBC. */
+public final class Suspensions {
+
+    /** Covers an outage of 30 s and the reconnection. A holder that is cut off blocks its successor for no longer. */
+    static final Duration LIMIT = Duration.ofSeconds(45);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Executor NEXT_POLL = CompletableFuture.delayedExecutor(POLL_NANOS, TimeUnit.NANOSECONDS);
+
+    private Suspensions() {}
+
+    /** Returns the state once it is decided, the limit has passed or the thread is interrupted. */
+    public static LeaseState await(Supplier<LeaseState> states) {
+        long start = System.nanoTime();
+        LeaseState state = states.get();
+        while (mustWait(state, start) && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(POLL_NANOS);
+            state = states.get();
+        }
+        return state;
+    }
+
+    /**
+     * Returns whether the calling thread's work can rely on a lock. It waits for a suspended lock, unless the fence decides that at the
+     * commit of the thread's transaction.
+     */
+    public static boolean confirm(FencedLock lock) {
+        if (lock.leaseState() == LeaseState.SUSPENDED && Fencing.verifiesAtCommit(lock)) {
+            return true;
+        }
+        return await(lock::leaseState) == LeaseState.HELD;
+    }
+
+    /** Completes with whether a lock is held, after the same wait as {@link #await}. */
+    public static CompletableFuture<Boolean> decision(FencedLock lock) {
+        CompletableFuture<Boolean> held = new CompletableFuture<>();
+        poll(lock, System.nanoTime(), held);
+        return held;
+    }
+
+    private static void poll(FencedLock lock, long startNanos, CompletableFuture<Boolean> held) {
+        LeaseState state = lock.leaseState();
+        if (mustWait(state, startNanos)) {
+            NEXT_POLL.execute(() -> poll(lock, startNanos, held));
+        } else {
+            held.complete(state == LeaseState.HELD);
+        }
+    }
+
+    private static boolean mustWait(LeaseState state, long startNanos) {
+        return state == LeaseState.SUSPENDED && System.nanoTime() - startNanos < LIMIT.toNanos();
+    }
+}
