@@ -14,8 +14,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thirty seconds of random operations and faults, after which the cluster must recover. One seed in eight loses data, and three
- * fail over to a synchronous standby.
+ * Thirty seconds of random operations and faults, after which the cluster must recover. One seed in eight loses data, three
+ * fail over to a synchronous standby, and one ends with an outage of all replicas.
  */
 public final class DatabaseSimulation {
 
@@ -85,6 +85,9 @@ public final class DatabaseSimulation {
             }
             String unsettled = workload.unsettled(pid -> true);
             require(unsettled == null, String.valueOf(unsettled));
+        }
+        if (scenario == 7) {
+            checkSharedOutage();
         }
         return cluster.violations;
     }
@@ -170,6 +173,19 @@ public final class DatabaseSimulation {
         require(!cluster.refused.intersects(fresh.applied), "a refused command was applied");
         cluster.acknowledged.andNot(fresh.applied);
         cluster.check(cluster.acknowledged.isEmpty(), "an acknowledged command was lost");
+    }
+
+    /** Each replica reconnects within the shortest lease of the first one. */
+    private void checkSharedOutage() {
+        // By then, the sessions of all replicas that have ended are closed.
+        cluster.time.pass(15 * SECOND);
+        Instance leader = cluster.leaders().get(0);
+        long token = leader.node.leadership().call(own -> own);
+        long outage = random.nextLong(20 * SECOND);
+        cluster.replicas.forEach(replica ->
+                replica.cutOffUntil = cluster.time.now() + outage + 3 * SECOND + random.nextLong(3 * SECOND));
+        cluster.time.pass(outage + 12 * SECOND);
+        require(leader.node.leadership().holdsLease(token), "an outage of all replicas moved the leadership");
     }
 
     private void require(boolean holds, String otherwise) {

@@ -109,7 +109,11 @@ class GuaranteesTest {
             simulated(
                     "A node keeps its names and locks",
                     "After a single crash, all other nodes still have their sessions.",
-                    Mutation.SESSION_ENDED_BY_A_MISSED_RENEWAL));
+                    Mutation.SESSION_ENDED_BY_A_MISSED_RENEWAL),
+            simulated(
+                    "A lost quorum moves nothing",
+                    "After all nodes were isolated for longer than a session, each still has its session.",
+                    Mutation.SESSION_OUTAGE_COUNTED_AGAINST_SESSIONS));
 
     /** The other tables: the method, and the test classes. */
     private static final List<Tested> TESTED = List.of(
@@ -122,6 +126,7 @@ class GuaranteesTest {
                     "During an outage",
                     "Statements fail or hang in simulation, and real servers restart.",
                     "DatabaseOutageTest",
+                    "DatabaseResumptionTest",
                     "DatabaseSimulationTest",
                     "FaultSuiteTests"),
             tested(

@@ -41,17 +41,21 @@ final class Mutant {
      * @param directory empty, for what is compiled
      */
     static Mutant of(Mutation mutation, Path directory) {
+        return of(mutation.name(), mutation.simulator(), mutation.edits(), directory);
+    }
+
+    static Mutant of(String name, String simulatorName, String[] edits, Path directory) {
         try {
-            compile(edited(mutation), directory);
+            compile(edited(name, edits), directory);
             URL[] places = {
                 directory.toUri().toURL(),
                 CLASSES.toUri().toURL(),
                 Mutant.class.getProtectionDomain().getCodeSource().getLocation()
             };
-            Class<?> simulator = new Loader(places).loadClass(ROOT + mutation.simulator());
+            Class<?> simulator = new Loader(places).loadClass(ROOT + simulatorName);
             return new Mutant(simulator.getMethod("run", long.class, long.class, int.class));
         } catch (IOException | ReflectiveOperationException e) {
-            throw new IllegalStateException(mutation.name(), e);
+            throw new IllegalStateException(name, e);
         }
     }
 
@@ -69,15 +73,14 @@ final class Mutant {
     }
 
     /** Returns the changed sources, and fails if the defect no longer fits them. */
-    static Map<Path, String> edited(Mutation mutation) throws IOException {
+    static Map<Path, String> edited(String name, String[] edits) throws IOException {
         Map<Path, String> sources = new TreeMap<>();
-        String[] edits = mutation.edits();
         for (int i = 0; i < edits.length; i += 3) {
             Path file = SOURCES.resolve("io/omnipaxos/" + edits[i] + ".java");
             String source = sources.containsKey(file) ? sources.get(file) : Files.readString(file);
             int place = source.indexOf(edits[i + 1]);
             assertThat(place)
-                    .as("%s: '%s' stands exactly once in %s", mutation, edits[i + 1], file)
+                    .as("%s: '%s' stands exactly once in %s", name, edits[i + 1], file)
                     .isNotNegative()
                     .isEqualTo(source.lastIndexOf(edits[i + 1]));
             sources.put(file, source.replace(edits[i + 1], edits[i + 2]));

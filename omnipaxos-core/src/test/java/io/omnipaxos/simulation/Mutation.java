@@ -299,6 +299,7 @@ enum Mutation {
             "service/session/NameTable", "tokens.restore(assignment.token());", ""),
     SESSION_GRANT_IN_A_SNAPSHOT_NOT_NOTICED(
             "coordination/Coordinator", "tableReplaced();\n                locks.allChanged();", "tableReplaced();"),
+    SESSION_OUTAGE_COUNTED_AGAINST_SESSIONS("internal/embedded/SessionTimers", "elapsed >= outageNanos", "false"),
     SESSION_ONLY_THE_INNERMOST_TOKEN_FENCES(
             "apply/FencedCommand",
             "!sessions.isAssigned(bytes.getLong())",
@@ -363,6 +364,7 @@ enum Mutation {
     DATABASE_EXPIRED_DESPITE_A_RENEWAL("database/SessionWatch", "seen.row().counter());", "Long.MAX_VALUE);"),
     DATABASE_EXPIRED_EARLY(
             "database/SessionWatch", ">= seen.row().durationNanos()", ">= seen.row().durationNanos() / 10 * 8"),
+    DATABASE_OUTAGE_COUNTED_AGAINST_SESSIONS("database/SessionWatch", " && !isReconnecting", ""),
     DATABASE_RENEWAL_DOES_NOT_RESTART_THE_WAIT(
             "database/SessionWatch",
             "row, nowNanos, renewed",

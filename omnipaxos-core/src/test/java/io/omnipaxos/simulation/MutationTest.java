@@ -54,7 +54,7 @@ class MutationTest {
     @EnumSource
     void fitsTheSources(Mutation mutation) throws IOException {
         assumeTrue(isChosen(mutation));
-        assertThat(Mutant.edited(mutation)).isNotEmpty();
+        assertThat(Mutant.edited(mutation.name(), mutation.edits())).isNotEmpty();
     }
 
     @Tag("long")

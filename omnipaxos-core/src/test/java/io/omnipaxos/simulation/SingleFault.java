@@ -21,9 +21,6 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
 
     void inject() {
         int kind = random.nextInt(7);
-        if (kind > 5) {
-            return;
-        }
         // Messages that were delayed by earlier faults may still arrive.
         simulation.run(timeouts(2));
         if (simulation.leaders().isEmpty()) {
@@ -46,7 +43,8 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
             case 2 -> slowDown(leader);
             case 3 -> stallForGood(victim, leader);
             case 4 -> interruptExpiry(members.get(random.nextInt(members.size())), leader);
-            default -> reconfigureDuringWrites(configuration, members);
+            case 5 -> reconfigureDuringWrites(configuration, members);
+            default -> loseQuorum(members);
         }
     }
 
@@ -62,6 +60,20 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
                         || workload.sessions().entrySet().containsAll(sessions.entrySet()),
                 "the crash of node " + victim.pid() + " costs another node its session");
         await(() -> workload.namesAreHeldBy(pid -> true), 3, "the names of a crashed node do not move");
+    }
+
+    private void loseQuorum(List<SimulatedNode> members) {
+        Duration duration = workload.sessionDuration();
+        Map<Long, Long> sessions = workload.sessions();
+        sessions.keySet().removeIf(pid -> !simulation.isMember(pid));
+        members.forEach(node -> perform(simulation, ActionKind.ISOLATE, node.pid()));
+        simulation.run(duration.plus(timeouts(random.nextDouble(10))));
+        perform(simulation, ActionKind.HEAL);
+        simulation.run(duration.plus(timeouts(5)));
+        require(
+                duration.compareTo(timeouts(6)) < 0
+                        || workload.sessions().entrySet().containsAll(sessions.entrySet()),
+                "a lost quorum costs a living node its session");
     }
 
     private void stallBriefly(List<SimulatedNode> members, SimulatedNode leader) {
