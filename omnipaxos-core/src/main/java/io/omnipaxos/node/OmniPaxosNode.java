@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -212,6 +213,18 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         NodeRuntime started = running;
         if (started != null) {
             started.log().setCandidate(true);
+        }
+    }
+
+    /**
+     * Lets this started node stand before {@link #stand()} and after {@link #handOver()}, if no other node leads.
+     *
+     * @param needsLeader asked just before the node would stand; must not block
+     */
+    public void standAsLastResort(BooleanSupplier needsLeader) {
+        NodeRuntime started = running;
+        if (started != null) {
+            started.lastResort().standOn(needsLeader);
         }
     }
 

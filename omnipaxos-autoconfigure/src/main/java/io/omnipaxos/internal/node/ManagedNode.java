@@ -26,6 +26,6 @@ public interface ManagedNode {
 
     default boolean isAlone() {
         OmniPaxosNode node = present();
-        return node != null && LastResort.isAlone(node);
+        return node != null && node.status().configuration().nodes().size() == 1;
     }
 }

@@ -72,7 +72,9 @@ final class NodeDemand {
 
     /** Waits for the log if it has no leader. Leaves a failure to the call itself, and does not wait again after one. */
     void awaitLeader(OmniPaxosNode node, int level) {
-        if (!abandoned && LastResort.leaderOf(node) == LastResort.Leader.NONE) {
+        if (!abandoned
+                && node.leadership().leaseRemaining().isEmpty()
+                && node.leadership().leader().isEmpty()) {
             reachedLevel = 0;
             deadlineNanos = null;
             abandoned = awaitLog(level, node.settings().appendTimeout()) != null;

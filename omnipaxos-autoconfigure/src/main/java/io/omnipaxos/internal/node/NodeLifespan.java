@@ -62,7 +62,6 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     private final Consumer<Boolean> callbacksSuspended;
     private final Coordinator coordinator;
     private final Settings settings;
-    private final LastResort lastResort = new LastResort(this::present, this::needsLeader, this::suspendCallbacks);
 
     private volatile @Nullable Managed managed;
     private volatile Stage stage = Stage.IDLE;
@@ -168,9 +167,8 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
         if (stage == Stage.IDLE) {
             startOnDemand(own);
-        }
-        if (stage == Stage.STARTING) {
-            beginLastResort();
+        } else if (stage == Stage.STARTING) {
+            startIfIdle(own);
         }
         if (Thread.currentThread() == lifecycleThread) {
             awaitLog(own, level);
@@ -194,17 +192,13 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
         // Not under the monitor: creating a bean may wait for the thread that holds Spring's singleton lock.
         own.parts().create();
-        synchronized (this) {
-            if (stage == Stage.IDLE) {
-                begin(own);
-            }
-        }
+        startIfIdle(own);
     }
 
     /** Also waits for another thread that is starting the node. */
-    private synchronized void beginLastResort() {
-        if (stage == Stage.STARTING) {
-            lastResort.begin(true);
+    private synchronized void startIfIdle(Managed own) {
+        if (stage == Stage.IDLE) {
+            begin(own);
         }
     }
 
@@ -248,13 +242,18 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         return own == null ? null : own.node().present();
     }
 
-    private boolean needsLeader(OmniPaxosNode node) {
-        boolean inUse = demand.isPending() || coordinator.isUsingLocks();
+    /** Returns whether the node is to stand as a last resort. Callbacks are then suspended, because it runs no work. */
+    public boolean prepareLastResort(OmniPaxosNode node) {
         // Any log needs a leader to raise its feature level.
-        return settings.participates()
-                && inUse
+        boolean stands = (stage == Stage.STARTING || stage == Stage.STOPPING)
+                && settings.participates()
+                && (demand.isPending() || coordinator.isUsingLocks())
                 && (Objects.requireNonNull(managed).needs().logNeedsLeader()
                         || node.featureLevel() < Services.SERVICES_LEVEL);
+        if (stands && stage == Stage.STOPPING) {
+            suspendCallbacks();
+        }
+        return stands;
     }
 
     // the stages of the node
@@ -266,7 +265,6 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         synchronized (this) {
             if (stage != Stage.STARTING && stage != Stage.CANDIDATE) {
                 // A node that has handed over cannot become a candidate again.
-                lastResort.end();
                 own.node().close();
                 begin(own);
             }
@@ -293,14 +291,12 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     }
 
     public synchronized void candidacyBegins() {
-        lastResort.end();
         stage = Stage.CANDIDATE;
         callbacksSuspended.accept(false);
     }
 
     public synchronized void handoverBegins() {
         if (stage == Stage.CANDIDATE || stage == Stage.STARTING) {
-            lastResort.end();
             lifecycleThread = Thread.currentThread();
             demand = new NodeDemand(this::present);
             shutdownBegan = System.nanoTime();
@@ -311,7 +307,6 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     public synchronized void handoverEnded() {
         if (stage == Stage.HANDING_OVER) {
             stage = Stage.STOPPING;
-            lastResort.begin(false);
         }
     }
 
@@ -327,7 +322,6 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
             synchronized (this) {
                 stage = Stage.ENDED;
                 ending = false;
-                lastResort.end();
             }
             own.node().close();
         }

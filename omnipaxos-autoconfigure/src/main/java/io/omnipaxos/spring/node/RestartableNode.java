@@ -339,6 +339,7 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
             node.close();
             throw failedToStart;
         }
+        lifespan().ifPresent(managing -> node.standAsLastResort(() -> managing.prepareLastResort(node)));
         present = node;
     }
 

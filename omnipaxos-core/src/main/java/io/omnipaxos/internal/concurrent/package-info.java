@@ -47,8 +47,6 @@
  *   <li>{@code job-events}: listeners for job events, one after the other.
  *   <li>{@code lifecycle-*}: starts, supervises and stops leader-only beans and listener containers.
  *   <li>{@code callback-*}: the callbacks of a bean that is created late, until it has caught up.
- *   <li>{@code last-resort-*}: lets a node that is used while its application starts or stops lead the log if no
- *       other node does.
  *   <li>{@code transaction-watch}, {@code transaction-abort}: check the grants of open fenced transactions, and abort one whose
  *       grant has ended.
  *   <li>{@code step-aside-*}: health checks, and the decision to step aside.

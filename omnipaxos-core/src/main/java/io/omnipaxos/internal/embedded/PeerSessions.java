@@ -22,12 +22,9 @@ import io.omnipaxos.node.NodeEvent;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.SessionLog;
-import io.omnipaxos.replica.Input;
-import io.omnipaxos.transport.PeerConnection;
 import io.omnipaxos.transport.Transport;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -76,7 +73,7 @@ final class PeerSessions implements SessionLog {
     private final FeatureLevels features;
     private final AppliedState state;
     private final SessionExpiry expiry;
-    private final JointShutdown shutdown;
+    private final StoppingPeers shutdown;
     private final LongSupplier appliedIndex;
     private final BooleanSupplier stalled;
     private final NodeObserver observer;
@@ -112,8 +109,7 @@ final class PeerSessions implements SessionLog {
         this.features = runtime.features();
         this.state = runtime.state();
         this.expiry = new SessionExpiry(state, features, host);
-        this.shutdown = new JointShutdown(
-                settings, view, new StoppingNode(), runtime.threads().answers());
+        this.shutdown = new StoppingPeers(runtime, view, transport, this::send);
         this.appliedIndex = appliedIndex;
         this.stalled = stalled;
         this.observer = runtime.observer();
@@ -299,36 +295,5 @@ final class PeerSessions implements SessionLog {
             timers.observe(host.nanos());
         }
         return lease != null;
-    }
-
-    private final class StoppingNode implements JointShutdown.Node {
-
-        @Override
-        public void send(long pid, Stopping message) {
-            PeerSessions.this.send(pid, message);
-        }
-
-        @Override
-        public Map<Long, PeerConnection> connections() {
-            return transport.connections();
-        }
-
-        @Override
-        public boolean othersHaveSessions() {
-            return expiry.openSessions().values().stream().anyMatch(session -> session.pid() != settings.pid());
-        }
-
-        @Override
-        public void stand() {
-            loop.own(at -> new Input.Stand(true, at));
-        }
-
-        @Override
-        public void resign() {
-            loop.own(at -> new Input.Stand(false, at));
-            if (admissions.heldLease() != null) {
-                loop.own(at -> new Input.EndLeadership(0, true, at));
-            }
-        }
     }
 }

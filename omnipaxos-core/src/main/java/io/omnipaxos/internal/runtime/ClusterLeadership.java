@@ -179,6 +179,10 @@ public final class ClusterLeadership implements Grantor {
         takenOver.complete(null);
     }
 
+    boolean isAlone() {
+        return members.get().size() == 1;
+    }
+
     private Started started() {
         return Objects.requireNonNull(started, "the node is not started");
     }

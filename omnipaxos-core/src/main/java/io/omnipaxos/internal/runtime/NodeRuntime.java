@@ -41,9 +41,8 @@ public final class NodeRuntime implements AppliedState.Results {
     private final FeatureLevels features;
     private final SnapshotTaker snapshots;
     private final Backups backups;
+    private final LastResort lastResort;
     private final Log log;
-
-    private volatile boolean stopping;
 
     /** @param opener creates the log, which may keep the runtime's components but must not use them before its start */
     public NodeRuntime(NodeContext node, Log.Parameters parameters, Function<NodeRuntime, Log> opener) {
@@ -51,6 +50,7 @@ public final class NodeRuntime implements AppliedState.Results {
         this.settings = node.settings();
         this.leadership = node.leadership();
         this.sessions = Optional.ofNullable(SessionService.of(node.services()));
+        this.lastResort = new LastResort(this);
         this.state = new AppliedState(node.services());
         this.threads = NodeThreads.start(node.host(), settings.pid());
         Executor answers = threads.answers();
@@ -141,6 +141,10 @@ public final class NodeRuntime implements AppliedState.Results {
         return backups;
     }
 
+    public LastResort lastResort() {
+        return lastResort;
+    }
+
     // life cycle
 
     public void start() {
@@ -154,14 +158,14 @@ public final class NodeRuntime implements AppliedState.Results {
                         observations,
                         node.view()::happened,
                         node.directory(),
-                        () -> stopping));
+                        lastResort::isStopping));
         log.start();
         sessions.ifPresent(service -> service.attach(log.sessions(), settings, node.host()));
     }
 
     /** Makes this node a candidate for the cluster's leadership and for its names. */
     public void stand() {
-        log.setCandidate(true);
+        lastResort.enter(LastResort.Stage.CANDIDATE);
         sessions.ifPresent(SessionService::stand);
     }
 
@@ -175,9 +179,8 @@ public final class NodeRuntime implements AppliedState.Results {
 
     /** Drains and releases all leaderships. Completes with whether the cluster's was given up. */
     public CompletableFuture<Boolean> handOver() {
-        stopping = true;
         leadership.beginShutdown();
-        log.setCandidate(false);
+        lastResort.enter(LastResort.Stage.STOPPING);
         CompletableFuture<Void> names =
                 sessions.map(SessionService::handOver).orElseGet(() -> CompletableFuture.completedFuture(null));
         leadership.awaitNames(names);
@@ -265,6 +268,7 @@ public final class NodeRuntime implements AppliedState.Results {
         boolean expired = appends.expire(nowNanos);
         reads.expire(nowNanos);
         features.tick();
+        lastResort.tick(nowNanos);
         return expired;
     }
 

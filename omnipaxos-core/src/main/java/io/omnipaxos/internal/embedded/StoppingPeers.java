@@ -1,31 +1,35 @@
 package io.omnipaxos.internal.embedded;
 
+import io.omnipaxos.apply.SessionState;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.transport.PeerConnection;
+import io.omnipaxos.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 
 /**
  * Keeps the log available for names and locks while so many nodes shut down that the others have no quorum. Each of them keeps
- * voting while any of them drains, and becomes a candidate again, because renewals and writes need a leader. Nothing is delayed
+ * voting while any of them drains, and stands as a last resort, because renewals and writes need a leader. Nothing is delayed
  * while the other members have a quorum, as in a rolling update. Thread-safe.
  *
  * <p>While the cluster has sessions, a node that shuts down sends {@code Stopping} to its peers with each tick, and
  * says whether it still has names or locks. Admission stays closed, so a stopping node that leads only commits and
  * renews. Safety does not depend on these messages.
  */
-final class JointShutdown {
+final class StoppingPeers {
 
+    private final NodeRuntime runtime;
     private final NodeSettings settings;
     private final ReplicaView view;
-    private final Node node;
-    private final Executor answers;
+    private final Transport transport;
+    private final BiConsumer<Long, Stopping> sender;
     private final long noticeNanos;
     private final long limitNanos;
     private final Map<Long, Heard> stoppingPeers = new TreeMap<>();
@@ -34,31 +38,16 @@ final class JointShutdown {
     private boolean begun;
     private long beganNanos;
     private boolean draining;
-    private boolean stands;
     private boolean closed;
-
-    /** The node that shuts down. Called within {@link #tick}. */
-    interface Node {
-
-        void send(long pid, Stopping message);
-
-        Map<Long, PeerConnection> connections();
-
-        boolean othersHaveSessions();
-
-        void stand();
-
-        /** Ends the candidacy, and the leadership if this node has it. */
-        void resign();
-    }
 
     private record Heard(boolean draining, long atNanos) {}
 
-    JointShutdown(NodeSettings settings, ReplicaView view, Node node, Executor answers) {
-        this.settings = settings;
+    StoppingPeers(NodeRuntime runtime, ReplicaView view, Transport transport, BiConsumer<Long, Stopping> sender) {
+        this.runtime = runtime;
+        this.settings = runtime.node().settings();
         this.view = view;
-        this.node = node;
-        this.answers = answers;
+        this.transport = transport;
+        this.sender = sender;
         this.noticeNanos = LeaderDrainWait.noticeNanos(settings);
         this.limitNanos = LeaderDrainWait.limitNanos(settings) + noticeNanos;
     }
@@ -98,21 +87,17 @@ final class JointShutdown {
         stoppingPeers.values().removeIf(heard -> nowNanos - heard.atNanos() >= noticeNanos);
         ClusterConfiguration configuration = view.configuration();
         boolean together = !stoppingPeers.isEmpty();
-        boolean othersHaveSessions = node.othersHaveSessions();
+        boolean othersHaveSessions = othersHaveSessions();
         if (draining || together || othersHaveSessions) {
-            configuration.peersOf(settings.pid()).forEach(pid -> node.send(pid, new Stopping(draining)));
+            configuration.peersOf(settings.pid()).forEach(pid -> sender.accept(pid, new Stopping(draining)));
         }
         boolean needed = isNeededForQuorum(configuration);
         // A node that stops alone does not wait for its own locks, which may be held until its application is
         // destroyed.
         boolean anyDraining =
                 (draining && together) || stoppingPeers.values().stream().anyMatch(Heard::draining);
-        if (needed && anyDraining) {
-            stands = true;
-            node.stand();
-        } else if (stands && !needed) {
-            stands = false;
-            node.resign();
+        if (anyDraining || !needed) {
+            runtime.lastResort().jointShutdown(needed);
         }
         long waited = nowNanos - beganNanos;
         boolean drainMayBegin = othersHaveSessions && waited < noticeNanos;
@@ -121,9 +106,14 @@ final class JointShutdown {
         }
     }
 
+    private boolean othersHaveSessions() {
+        SessionState state = runtime.state().sessions();
+        return state != null && state.sessions().values().stream().anyMatch(session -> session.pid() != settings.pid());
+    }
+
     /** Returns whether this node is a member, and the peers that are neither stopping nor unreachable cannot elect a leader. */
     private boolean isNeededForQuorum(ClusterConfiguration configuration) {
-        Map<Long, PeerConnection> connections = node.connections();
+        Map<Long, PeerConnection> connections = transport.connections();
         long remaining = configuration.peersOf(settings.pid()).stream()
                 .filter(pid -> !stoppingPeers.containsKey(pid))
                 .filter(pid ->
@@ -140,7 +130,7 @@ final class JointShutdown {
     }
 
     private void completeWaiting() {
-        waiting.forEach(drained -> answers.execute(() -> drained.complete(null)));
+        waiting.forEach(drained -> runtime.threads().answers().execute(() -> drained.complete(null)));
         waiting.clear();
     }
 }
