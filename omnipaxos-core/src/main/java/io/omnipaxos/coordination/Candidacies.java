@@ -21,6 +21,7 @@ final class Candidacies {
     private Predicate<String> restriction = name -> true;
     private boolean stands;
     private boolean lastResort;
+    private boolean slowDisk;
     private boolean admitting;
 
     Candidacies(Map<String, Placement> placements) {
@@ -32,6 +33,7 @@ final class Candidacies {
         admitting = true;
         stands = false;
         lastResort = false;
+        slowDisk = false;
     }
 
     void detach() {
@@ -66,11 +68,17 @@ final class Candidacies {
         return !admitting;
     }
 
-    // Each of the following four returns whether it has changed anything.
+    // Each of the following five returns whether it has changed anything.
 
     boolean setLastResort(boolean isLastResort) {
         boolean changes = lastResort != isLastResort;
         lastResort = isLastResort;
+        return changes;
+    }
+
+    boolean setSlowDisk(boolean isSlow) {
+        boolean changes = slowDisk != isSlow;
+        slowDisk = isSlow;
         return changes;
     }
 
@@ -112,7 +120,7 @@ final class Candidacies {
     }
 
     boolean isLastResort(String name) {
-        return lastResort || idle.contains(name);
+        return lastResort || slowDisk || idle.contains(name);
     }
 
     private Placement placement(String name) {

@@ -36,6 +36,9 @@ final class Names {
     /** The renewal of the session runs between two such portions. */
     private static final int NAMES_PER_TASK = 500;
 
+    /** In election timeouts: how often a node with a slow disk causes a write. An idle cluster would not show its recovery. */
+    private static final int DISK_PROBE_INTERVAL = 10;
+
     private static final ClockReading DETACHED = new ClockReading(0, 0);
 
     final Object monitor;
@@ -65,6 +68,7 @@ final class Names {
 
     private boolean scheduled;
     private boolean sending;
+    private long sentAtNanos;
 
     /** Whether a command has failed since the last tick. */
     private boolean failed;
@@ -398,6 +402,7 @@ final class Names {
         long room = Math.min(MAX_BATCH_BYTES, MessageLimits.commandBytes(current.node.maxMessageBytes()) / 2);
         List<NameUpdate> batch = unsent.take(room, Names::size);
         sending = true;
+        sentAtNanos = current.host.nanos();
         current.append(new SessionCommand.UpdateNames(session.id(), batch), failure -> {
             sending = false;
             failed = failure != null;
@@ -462,6 +467,17 @@ final class Names {
         }
         if (session != null && session.held() != null && !sending) {
             rebalancer.tick(coordinator.table(), session.id(), current.host.nanos());
+        }
+        watchDisk(current, session);
+    }
+
+    private void watchDisk(Attachment current, @Nullable SessionLease session) {
+        boolean slow = current.log.hasSlowDisk();
+        long interval = DISK_PROBE_INTERVAL * current.node.electionTimeout().toNanos();
+        if (candidacies.setSlowDisk(slow)) {
+            allChanged();
+        } else if (slow && session != null && !sending && current.host.nanos() - sentAtNanos >= interval) {
+            send(current, session);
         }
     }
 }

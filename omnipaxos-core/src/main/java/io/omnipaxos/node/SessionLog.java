@@ -25,6 +25,11 @@ public interface SessionLog {
         return true;
     }
 
+    /** Returns whether this process writes much more slowly than the others, so that it holds names only as a last resort. */
+    default boolean hasSlowDisk() {
+        return false;
+    }
+
     /** Returns the duration of a session on this log, given the configured one. */
     Duration duration(Duration configured);
 

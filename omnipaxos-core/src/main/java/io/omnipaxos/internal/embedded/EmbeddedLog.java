@@ -81,6 +81,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private final PersistentMessage advice;
     private final PersistentMessage storageWarning;
     private final SyncWatch syncWatch;
+    private final LaggingDiskWatch diskWatch;
     private final LeaderDrainWait drainWait;
     private final Announcements announcements;
     private final NodeDirectory directory;
@@ -141,6 +142,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.applier = new EmbeddedApplier(runtime, loop, storage, snapshotReader, applyTimeout);
         this.drainWait = new LeaderDrainWait(settings, answers);
         this.syncWatch = new SyncWatch(applyTimeout);
+        this.diskWatch = new LaggingDiskWatch(settings, view);
         this.conflicts = new PersistentMessage(settings.electionTicks(), this::reportConflict);
         this.advice = new PersistentMessage(
                 (long) LEADERLESS_PATIENCE * settings.electionTicks(),
@@ -149,7 +151,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.leaderlessWatch =
                 new LeaderlessWatch(settings.pid(), settings.electionTimeout().multipliedBy(LEADERLESS_PATIENCE));
         long owner = ClusterIdentity.deriveId(storageId, ReplicaStepper.boot(storage));
-        this.sessions = new PeerSessions(runtime, view, loop, transport, applier::appliedIndex, this::isStalled, owner);
+        this.sessions = new PeerSessions(
+                runtime, view, loop, transport, applier::appliedIndex, this::isStalled, diskWatch, owner);
     }
 
     @Override
@@ -172,7 +175,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
                 applier::applyThrough,
                 this,
                 () -> host.nanos(),
-                nanos -> runtime.observer().synced(Duration.ofNanos(nanos)));
+                this::synced);
         loop.filterMessages(this::passes);
         transport.start(new Receiver());
         transport.members(loop.configuration());
@@ -325,10 +328,16 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         }
         drainWait.tick(view.leaderHeartbeat(), now);
         syncWatch.tick(view.leaderDecidedIndex(), applier.appliedIndex(), now);
+        diskWatch.tick(now);
         conflicts.tick(loop.clearance().conflict());
         if (!loop.isWriting()) {
             restoration.tick(loop, applier.applier(), runtime.backups()::snapshotIncluding, this::continueAfter);
         }
+    }
+
+    private void synced(long nanos) {
+        diskWatch.written(nanos, host.nanos());
+        runtime.observer().synced(Duration.ofNanos(nanos));
     }
 
     private boolean isStalled() {

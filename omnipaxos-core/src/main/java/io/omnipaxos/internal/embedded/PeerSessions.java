@@ -76,6 +76,7 @@ final class PeerSessions implements SessionLog {
     private final StoppingPeers shutdown;
     private final LongSupplier appliedIndex;
     private final BooleanSupplier stalled;
+    private final LaggingDiskWatch disk;
     private final NodeObserver observer;
     private final long owner;
 
@@ -98,6 +99,7 @@ final class PeerSessions implements SessionLog {
             Transport transport,
             LongSupplier appliedIndex,
             BooleanSupplier stalled,
+            LaggingDiskWatch disk,
             long owner) {
         this.runtime = runtime;
         this.settings = runtime.node().settings();
@@ -112,6 +114,7 @@ final class PeerSessions implements SessionLog {
         this.shutdown = new StoppingPeers(runtime, view, transport, this::send);
         this.appliedIndex = appliedIndex;
         this.stalled = stalled;
+        this.disk = disk;
         this.observer = runtime.observer();
         this.owner = owner;
     }
@@ -134,6 +137,11 @@ final class PeerSessions implements SessionLog {
     @Override
     public boolean isMember() {
         return view.configuration().contains(settings.pid());
+    }
+
+    @Override
+    public boolean hasSlowDisk() {
+        return disk.lags();
     }
 
     @Override

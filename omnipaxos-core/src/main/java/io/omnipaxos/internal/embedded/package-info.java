@@ -14,7 +14,7 @@
  *   <li>Leadership notices never wait for a write. While the loop pauses for one, ticks still revoke a leadership
  *       whose lease has ended, and expire timeouts.
  *   <li>An append waits for the leader's disk. {@code SlowDiskWatch} makes a leader hand over if its followers keep
- *       writing faster by a wide margin.
+ *       writing faster by a wide margin. {@code LaggingDiskWatch} makes any such node hand over its names.
  *   <li>Each step first checks that the storage still belongs to this process.
  *   <li>Only the last 4 MB of applied entries stay in memory. Older ones are read under the lock, between writes. A
  *       disk that stalls on such a read delays heartbeats, revocations and timeouts, but not the end of the lease.
