@@ -123,15 +123,6 @@ public @interface LeaderOnly {
     String timeout() default "";
 
     /**
-     * For a {@code @Scheduled} method, whether the successor of a silent node waits for that node's unfinished run. A paused
-     * process cannot be told from a dead one, so this prevents an overlap after a pause, and delays the recovery after a crash.
-     *
-     * <p>No run starts until the unfinished run reports its result, its {@link #timeout} has passed, or an operator uses the action
-     * {@code cancel-job}. Startup fails if the job has no timeout, or if its runs are not recorded.
-     */
-    boolean waitForUnfinished() default false;
-
-    /**
      * Whether the method's JDBC and JPA transactions are fenced: none commits once a later leader has begun a fenced transaction,
      * and the caller gets a {@link StaleTokenException} instead. The own transaction of a {@code @Scheduled @Transactional} method
      * also commits at most once for each scheduled time, and only if the method returns normally without having been stopped.
