@@ -351,6 +351,19 @@ enum Mutation {
             "confirmed.accept(new Lease(own.lease().ballot(), 1, own.lease().sentAt(), duration.toNanos()));"),
     SESSION_DATABASE_ABANDONED_SESSION_KEPT("coordination/SessionKeeper", "        closeAbandoned();\n", ""),
 
+    // resumption
+    SESSION_RESUMED_AFTER_ITS_CLOSE(
+            "internal/embedded/PeerSessions", "!expiry.openSessions().containsKey(session)", "false"),
+    SESSION_ORPHAN_FREES_A_LATER_HOLDERS_KEY("coordination/OrphanedKeys", "|| lock.token() != orphan.token()", ""),
+    SESSION_DATABASE_RESUMED_BEFORE_A_RECOVERY_IS_READ(
+            "database/OwnSession", "mayResume || confirmedAt == null || isValid()", "true"),
+    DATABASE_RESUMED_BY_INSERTING_THE_ROW_AGAIN(
+            "database/OwnSession",
+            "if (row == null) {",
+            "if (row == null && confirmedAt != null) { tables.insertSession(new SessionRow(id, counter, terms.durationNanos())); } else if (row == null) {"),
+    DATABASE_REPEATED_OUTAGES_KEEP_A_DEAD_SESSION(
+            "database/SessionWatch", "reconnecting.putIfAbsent(", "reconnecting.put("),
+
     // database mode
     DATABASE_COMPACTION_IGNORED("database/LogCursor", "poll.logStart() > at.anchor", "false"),
     DATABASE_LOST_ROWS_IGNORED("database/LogCursor", "Objects.equals(poll.anchorChecksum(), at.checksum)", "true"),
