@@ -259,13 +259,13 @@ final class LockClaim implements FencedLock {
     @Override
     public boolean releaseAfter(Duration delay) {
         synchronized (locks.monitor) {
-            boolean held = leaseState() != LeaseState.ENDED;
-            if (held) {
+            // A lock that was reported as lost still has its key.
+            if (state == State.HELD) {
                 setTimer(Locks.nanos(delay), () -> {
                     CompletableFuture<Boolean> unused = releaseOnce();
                 });
             }
-            return held;
+            return leaseState() != LeaseState.ENDED;
         }
     }
 

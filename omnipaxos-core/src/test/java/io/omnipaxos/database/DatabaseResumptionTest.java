@@ -172,6 +172,19 @@ class DatabaseResumptionTest {
     }
 
     @Test
+    void lockThatWasReportedAsLostIsStillReleasedAfterADelay() {
+        CompletableFuture<Boolean> unused = lock.keepUntil(Instant.EPOCH);
+        cluster.time.pass(SECOND);
+        outage(2 * LEASE);
+        assertThat(lock.isHeld()).isFalse();
+
+        assertThat(lock.releaseAfter(Duration.ofSeconds(1))).isFalse();
+        cluster.time.pass(LEASE);
+
+        assertThat(tryLock(other)).isPresent();
+    }
+
+    @Test
     void releaseDuringAnOutageTakesEffectAfterIt() {
         cluster.unavailableUntil = cluster.time.now() + 3 * LEASE;
         cluster.time.pass(2 * LEASE);
