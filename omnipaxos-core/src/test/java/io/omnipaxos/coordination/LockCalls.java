@@ -6,6 +6,7 @@ import io.omnipaxos.lock.LockException;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.service.session.LockTable.Request;
 import io.omnipaxos.service.session.SessionCommand.LockAction;
+import io.omnipaxos.service.session.SessionCommand.RevokeLock;
 import io.omnipaxos.service.session.SessionCommand.UpdateLock;
 import java.time.Duration;
 import java.time.Instant;
@@ -208,6 +209,8 @@ final class LockCalls {
         if (lock.releaseAfter(Duration.ofNanos(nanos))) {
             call.releasedFrom = run.now() + (long) (nanos * (1 - DRIFT));
             call.releasedBy = run.now() + (long) (nanos * (1 + DRIFT));
+        } else if (call.denied) {
+            call.releasedFrom = Math.min(call.releasedFrom, run.now() + (long) (nanos * (1 - DRIFT)));
         }
     }
 
@@ -268,6 +271,19 @@ final class LockCalls {
             run.check(!isHeld(lock) && run.now() >= call.releasedFrom, "%s is released while in use", lock);
             run.check(update.keepUntilMillis() == call.keepUntil, "%s does not keep until %s", update, call.keepUntil);
         }
+    }
+
+    /** Without an operator, a process frees only its own acquisitions, after their release and their time. */
+    void checkRevocation(RevokeLock revoke) {
+        run.check(
+                !forced.stream().allMatch(CompletableFuture::isDone)
+                        || calls.values().stream()
+                                .anyMatch(call -> call.lock != null
+                                        && call.lock.fencingToken() == revoke.token()
+                                        && run.now() >= call.releasedFrom
+                                        && (revoke.wallMillis() >= call.keepUntil || isRevoked(call.lock))),
+                "nobody asked for %s",
+                revoke);
     }
 
     void closing(long session) {

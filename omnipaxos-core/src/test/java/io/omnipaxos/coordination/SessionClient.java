@@ -342,6 +342,8 @@ public final class SessionClient {
             batch.updates().forEach(update -> run.check(!hasWork(update.releasedToken()), "%s is in use", update));
         } else if (command instanceof SessionCommand.UpdateLock update) {
             checkTime(update.wallMillis());
+        } else if (command instanceof SessionCommand.RevokeLock revoke) {
+            locks.checkRevocation(revoke);
         } else if (command instanceof SessionCommand.Sweep sweep) {
             checkTime(sweep.wallMillis());
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thirty seconds of random operations and faults, after which the cluster must recover. One seed in eight loses data, three
- * fail over to a synchronous standby, and one ends with an outage of all replicas.
+ * fail over to a synchronous standby, and one each ends with repeated outages, a restored session, and an outage of all replicas.
  */
 public final class DatabaseSimulation {
 
@@ -86,8 +86,11 @@ public final class DatabaseSimulation {
             String unsettled = workload.unsettled(pid -> true);
             require(unsettled == null, String.valueOf(unsettled));
         }
-        if (scenario == 7) {
-            checkSharedOutage();
+        switch (scenario) {
+            case 5 -> checkRepeatedOutages();
+            case 6 -> checkRestoredSession();
+            case 7 -> checkSharedOutage();
+            default -> {}
         }
         return cluster.violations;
     }
@@ -173,6 +176,41 @@ public final class DatabaseSimulation {
         require(!cluster.refused.intersects(fresh.applied), "a refused command was applied");
         cluster.acknowledged.andNot(fresh.applied);
         cluster.check(cluster.acknowledged.isEmpty(), "an acknowledged command was lost");
+    }
+
+    /** Returns the leader, once another replica can succeed it. */
+    private Instance leaderWithSuccessor() {
+        start();
+        cluster.time.pass(2 * SECOND);
+        return cluster.leaders().get(0);
+    }
+
+    private void checkRepeatedOutages() {
+        leaderWithSuccessor().kill();
+        for (int outages = 0; outages < 20 && cluster.leaders().isEmpty(); outages++) {
+            cluster.unavailableUntil = cluster.time.now() + random.nextLong(SECOND / 2, SECOND);
+            cluster.time.pass(5 * SECOND / 2);
+        }
+        require(!cluster.leaders().isEmpty(), "repeated outages keep a dead leader");
+    }
+
+    /** A backup brings back the session of a replaced leader, which reconnects after the others have logged the loss. */
+    private void checkRestoredSession() {
+        Instance replaced = leaderWithSuccessor();
+        int elections = replaced.elections;
+        long token = replaced.node.leadership().call(own -> own);
+        MemoryTables backup = cluster.tables.copy();
+        replaced.cutOffUntil = Long.MAX_VALUE;
+        cluster.time.pass(7 * SECOND);
+        cluster.guaranteed = false;
+        cluster.tables = backup;
+        cluster.time.pass(random.nextLong(3 * SECOND / 2, 3 * SECOND));
+        replaced.latencyNanos = SECOND / 100;
+        replaced.cutOffUntil = 0;
+        cluster.time.pass(SECOND);
+        require(
+                replaced.elections == elections || replaced.ownToken != token,
+                "a leadership resumed after its loss was logged");
     }
 
     /** Each replica reconnects within the shortest lease of the first one. */

@@ -141,6 +141,8 @@ final class SimulatedCluster {
         long applyNanos;
         long latencyNanos;
         long cutOffUntil;
+        long ownToken;
+        int elections;
 
         /** Polls with more bytes time out. */
         long maxPollBytes = Long.MAX_VALUE;
@@ -156,7 +158,6 @@ final class SimulatedCluster {
 
         private final @Nullable SessionClient process;
         private boolean connected;
-        private long ownToken;
 
         Instance(int priority, double clockRate, int leaseSeconds, double drift) {
             long pid = ++pids;
@@ -288,6 +289,7 @@ final class SimulatedCluster {
 
         @Override
         public void elected(Tenure tenure) {
+            elections++;
             boolean resumes = tenure.fencingToken() == ownToken;
             ownToken = tenure.fencingToken();
             check(tokens.add(ownToken) || resumes, "a token was used twice");

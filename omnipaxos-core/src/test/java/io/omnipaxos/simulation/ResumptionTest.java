@@ -101,6 +101,25 @@ class ResumptionTest {
         assertThat(leadership.leaseState(token)).isEqualTo(LeaseState.ENDED);
     }
 
+    @Test
+    void nodeThatWasRemovedWhileSuspendedLearnsOfTheEnd() {
+        cluster = new CoordinatedCluster(1, 3, 1).start();
+        SimulatedNode removed = cluster.simulation.leaders().get(0);
+        Leadership leadership = removed.node().leadership();
+        long token = leadership.call(own -> own);
+        FencedLock lock = cluster.await(cluster.node(removed.pid()).locks().acquire("key", Duration.ZERO))
+                .orElseThrow();
+        long stays = removed.pid() % 3 + 1;
+
+        cluster.perform(ActionKind.ISOLATE, removed.pid());
+        cluster.simulation.run(timeouts(4));
+        cluster.perform(ActionKind.RECONFIGURE, 2, 2, stays, stays % 3 + 1, 4);
+        cluster.simulation.run(timeouts(20));
+        heal();
+
+        assertThat(List.of(leadership.leaseState(token), lock.leaseState())).containsOnly(LeaseState.ENDED);
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void leaderKeepsItsTokenIfNobodyHadAQuorum(long seed) {

@@ -70,9 +70,10 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
         simulation.run(duration.plus(timeouts(random.nextDouble(10))));
         perform(simulation, ActionKind.HEAL);
         simulation.run(duration.plus(timeouts(5)));
+        // On a lossy network, a session may be suspended again at any moment.
         require(
                 duration.compareTo(timeouts(6)) < 0
-                        || workload.sessions().entrySet().containsAll(sessions.entrySet()),
+                        || sessions.values().stream().allMatch(session -> session == 0 || workload.isOpen(session)),
                 "a lost quorum costs a living node its session");
     }
 
