@@ -111,7 +111,7 @@ final class PeerSessions implements SessionLog {
         this.features = runtime.features();
         this.state = runtime.state();
         this.expiry = new SessionExpiry(state, features, host);
-        this.shutdown = new StoppingPeers(runtime, view, transport, this::send);
+        this.shutdown = new StoppingPeers(runtime, view, expiry, transport, this::send);
         this.appliedIndex = appliedIndex;
         this.stalled = stalled;
         this.disk = disk;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.embedded;
 
-import io.omnipaxos.apply.SessionState;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.internal.runtime.NodeRuntime;
+import io.omnipaxos.internal.runtime.SessionExpiry;
 import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.transport.PeerConnection;
@@ -28,6 +28,7 @@ final class StoppingPeers {
     private final NodeRuntime runtime;
     private final NodeSettings settings;
     private final ReplicaView view;
+    private final SessionExpiry expiry;
     private final Transport transport;
     private final BiConsumer<Long, Stopping> sender;
     private final long noticeNanos;
@@ -42,10 +43,16 @@ final class StoppingPeers {
 
     private record Heard(boolean draining, long atNanos) {}
 
-    StoppingPeers(NodeRuntime runtime, ReplicaView view, Transport transport, BiConsumer<Long, Stopping> sender) {
+    StoppingPeers(
+            NodeRuntime runtime,
+            ReplicaView view,
+            SessionExpiry expiry,
+            Transport transport,
+            BiConsumer<Long, Stopping> sender) {
         this.runtime = runtime;
         this.settings = runtime.node().settings();
         this.view = view;
+        this.expiry = expiry;
         this.transport = transport;
         this.sender = sender;
         this.noticeNanos = LeaderDrainWait.noticeNanos(settings);
@@ -107,8 +114,7 @@ final class StoppingPeers {
     }
 
     private boolean othersHaveSessions() {
-        SessionState state = runtime.state().sessions();
-        return state != null && state.sessions().values().stream().anyMatch(session -> session.pid() != settings.pid());
+        return expiry.openSessions().values().stream().anyMatch(session -> session.pid() != settings.pid());
     }
 
     /** Returns whether this node is a member, and the peers that are neither stopping nor unreachable cannot elect a leader. */
