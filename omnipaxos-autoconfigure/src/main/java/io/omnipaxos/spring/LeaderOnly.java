@@ -116,11 +116,19 @@ public @interface LeaderOnly {
      * A pooled scheduler gets a spare thread until the run ends. With three abandoned runs of a job, a node starts no
      * further one, logs an error and offers the leadership to another node.
      *
-     * <p>A run that outlives its token is also abandoned, without a further handover, and counts as interrupted until
-     * it reports its result. After a lost lease without an interrupt, it first gets its timeout, or else one drain
-     * timeout.
+     * <p>A run continues through an outage that only suspends its lease. If it outlives its token, the job waits for it on every
+     * node, for as long as its node is in contact: until it ends, times out, or is cancelled.
      */
     String timeout() default "";
+
+    /**
+     * For a {@code @Scheduled} method, whether the successor of a silent node waits for that node's unfinished run. A paused
+     * process cannot be told from a dead one, so this prevents an overlap after a pause, and delays the recovery after a crash.
+     *
+     * <p>No run starts until the unfinished run reports its result, its {@link #timeout} has passed, or an operator uses the action
+     * {@code cancel-job}. Startup fails if the job has no timeout, or if its runs are not recorded.
+     */
+    boolean waitForUnfinished() default false;
 
     /**
      * Whether the method's JDBC and JPA transactions are fenced: none commits once a later leader has begun a fenced transaction,

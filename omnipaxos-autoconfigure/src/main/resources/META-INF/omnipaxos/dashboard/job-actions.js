@@ -36,6 +36,15 @@ export function rerunLast(job) {
 
 /** The time makes sure that a later run is not cancelled instead. */
 export function cancel(job) {
+  if (job.waitingFor && !job.waitingFor.alive) {
+    return action('cancel-job', job, {
+      label: 'Stop waiting',
+      done: `${titleOf(job)} no longer waits.`,
+      isDestructive: true,
+      question: `Stop waiting for the unfinished run of ${titleOf(job)}?`,
+      consequence: 'The schedule continues. If the node of that run is only paused or cut off, the run can overlap the next one. It is not rerun automatically.',
+    }, { time: job.runningSince });
+  }
   return !job.keys && job.runningSince && action('cancel-job', job, {
     label: 'Cancel run',
     done: `The run of ${titleOf(job)} is asked to stop.`,
@@ -68,7 +77,7 @@ export function pauseOrResume(job) {
 
 /** The one action that a list offers for a job in its present state. */
 export function suggestedAction(job, now) {
-  const isLong = job.state === 'HUNG' || now - Date.parse(job.runningSince) > LONG_RUN_MILLIS;
+  const isLong = job.state === 'HUNG' || job.waitingFor || now - Date.parse(job.runningSince) > LONG_RUN_MILLIS;
   const suggested = (isLong && cancel(job)) || (job.paused && pauseOrResume(job)) || (job.state === 'FAILED' && rerunLast(job)) || (!job.keys && runNow(job));
   // The button keeps the focus when its action changes.
   return suggested && { ...suggested, key: 'suggested' };

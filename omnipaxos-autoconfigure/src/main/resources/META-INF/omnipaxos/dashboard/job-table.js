@@ -2,7 +2,7 @@
 import { actionButton, actionColumn } from './actions.js';
 import { h } from './dom.js';
 import { suggestedAction } from './job-actions.js';
-import { causeOf, keyCounts, scheduleOf, stateOf } from './job-text.js';
+import { causeOf, keyCounts, scheduleOf, stateOf, waitOf } from './job-text.js';
 import { legend, smallTimeline } from './job-timeline.js';
 import { badge, choice, labelOf, nodeLabel, panel, when } from './parts.js';
 import { briefText } from './problem-text.js';
@@ -17,6 +17,7 @@ const ORDERS = { state: 'Problems first', name: 'Name', next: 'Next run', last: 
 
 function noteOf(job, cluster) {
   return (job.keys && (keyCounts(job.keys) || job.keys.listingError))
+    || waitOf(job)
     || (job.state === 'FAILED' && causeOf(job.lastRun))
     || (job.runningSince && `${job.state === 'RUNNING' ? '' : 'running '}for ${roughly(cluster.now - Date.parse(job.runningSince))}`)
     || (job.runRequested && 'Run requested')

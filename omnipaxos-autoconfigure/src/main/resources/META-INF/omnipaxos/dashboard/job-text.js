@@ -40,6 +40,12 @@ export function keyCounts(keys) {
     .filter(state => keys[state] > 0).map(state => `${keys[state].toLocaleString()} ${state}`).join(', ');
 }
 
+/** The wait for the run of a former leadership, or null. */
+export function waitOf({ waitingFor: wait }) {
+  return wait ? `Waiting for the unfinished run on ${wait.host ?? `node ${wait.node}`}, which ${wait.alive ? 'is still at work' : 'does not respond'}`
+    + (wait.until ? `, at most until ${moment(wait.until)}` : '') : null;
+}
+
 export function withoutPackage(exception) {
   return exception?.replace(/^(?:[a-z_]\w*\.)+(?=[A-Z])/, '');
 }

@@ -4,7 +4,7 @@ import { h } from './dom.js';
 import { cancel, pauseOrResume, rerunLast, runNow } from './job-actions.js';
 import { jobHistory } from './job-history.js';
 import { jobTable } from './job-table.js';
-import { causeOf, keyCounts, scheduleOf, stateOf, titleOf } from './job-text.js';
+import { causeOf, keyCounts, scheduleOf, stateOf, titleOf, waitOf } from './job-text.js';
 import { largeTimeline, legend } from './job-timeline.js';
 import { badge, facts, nodeLabel, panel } from './parts.js';
 import { fullText } from './problem-text.js';
@@ -43,6 +43,9 @@ function heading(job, context) {
 
 function callout(job, cluster) {
   const { problem, lastRun: run } = job;
+  if (job.waitingFor && job.state !== 'HUNG') {
+    return h('div.callout.warn', { id: 'diagnosis' }, h('p', `${waitOf(job)}.`));
+  }
   if (!problem) {
     return null;
   }

@@ -9,6 +9,7 @@ import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobStatus;
+import io.omnipaxos.spring.scheduling.JobWait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -133,7 +134,8 @@ record JobCheck(
 
     /** Without this rule, a hung nightly job would look healthy until the next night. */
     private static boolean isRunningTooLong(JobStatus status) {
-        if (status.running().compareTo(MIN_HUNG) < 0) {
+        JobWait wait = status.waitingFor();
+        if (status.running().compareTo(MIN_HUNG) < 0 || (wait != null && !wait.alive())) {
             return false;
         }
         long limit = status.runs().stream()

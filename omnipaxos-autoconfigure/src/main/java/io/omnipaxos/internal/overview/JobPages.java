@@ -6,6 +6,7 @@ import io.omnipaxos.internal.overview.Timeline.Passed;
 import io.omnipaxos.internal.overview.Timeline.Run;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.spring.scheduling.JobStatus;
+import io.omnipaxos.spring.scheduling.JobWait;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Comparator;
@@ -44,11 +45,20 @@ final class JobPages {
             boolean paused,
             boolean runRequested,
             @Nullable String runningSince,
+            @Nullable Wait waitingFor,
             @Nullable String nextRun,
             @Nullable Run lastRun,
             List<Run> runs,
             List<Passed> passed,
             @Nullable Keys keys) {}
+
+    /** See {@link JobWait}. */
+    @StableJson
+    record Wait(
+            long node,
+            @Nullable String host,
+            boolean alive,
+            @Nullable String until) {}
 
     /** The numbers of keys. A key counts for each problem that it has. */
     @StableJson
@@ -164,6 +174,7 @@ final class JobPages {
         List<Timeline> ran = keys == null ? List.of(new Timeline(job, null, nodes)) : timelines(keys.latest(), maxRuns);
         List<Timeline> passed = keys == null ? ran : timelines(keys.latestPassed(), maxRanges);
         String leadership = status.leadership();
+        JobWait wait = status.waitingFor();
         return new Job(
                 job.job(),
                 job.key(),
@@ -177,6 +188,7 @@ final class JobPages {
                 keys == null ? status.paused() : job.record().paused(),
                 status.runRequested(),
                 Texts.time(status.runningSince()),
+                wait == null ? null : new Wait(wait.node(), wait.host(), wait.alive(), Texts.time(wait.until())),
                 Texts.time(status.nextRun()),
                 Timeline.lastRun(ran),
                 Timeline.runs(ran, maxRuns, detailed),

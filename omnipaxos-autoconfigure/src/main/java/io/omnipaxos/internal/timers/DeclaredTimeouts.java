@@ -62,12 +62,29 @@ public final class DeclaredTimeouts {
             if (!prototype && isRepeated(method)) {
                 hasJobs = true;
                 try {
-                    warnIfIgnored(of(type, method), name(type, method));
+                    Duration timeout = of(type, method);
+                    warnIfIgnored(timeout, name(type, method));
+                    if (waits(type, method) && !recordsRuns()) {
+                        faults.add(new StartupFault(
+                                name(type, method) + " has waitForUnfinished, which needs run records",
+                                "Remove omnipaxos.scheduling.record-runs=false, or the attribute."));
+                    } else if (timeout.isZero() && waits(type, method)) {
+                        faults.add(
+                                new StartupFault(
+                                        name(type, method)
+                                                + " has waitForUnfinished but no timeout, so a crash would stop the job forever",
+                                        "Add the attribute timeout with the longest time that a run may take, such as timeout = \"30m\"."));
+                    }
                 } catch (OmniPaxosStartupException invalid) {
                     faults.addAll(invalid.faults());
                 }
             } else if (!attribute(method).isEmpty()) {
                 faults.add(withoutJob(name(type, method) + " has a timeout, but is not a job"));
+            } else if (waits(type, method) && (TimerCalls.isScheduled(method) || waits(method))) {
+                faults.add(new StartupFault(
+                        name(type, method) + " has waitForUnfinished, but is not a job",
+                        "The attribute applies to a @Scheduled method with cron, fixedRate or fixedDelay, in a bean that is not a"
+                                + " prototype. Remove it, or move it to such a method."));
             }
         }
         if (!hasJobs && !attribute(type).isEmpty()) {
@@ -77,11 +94,25 @@ public final class DeclaredTimeouts {
     }
 
     private void warnIfIgnored(Duration timeout, String method) {
-        if (!timeout.isZero() && !environment.getProperty("omnipaxos.scheduling.record-runs", Boolean.class, true)) {
+        if (!timeout.isZero() && !recordsRuns()) {
             LOGGER.warn(
                     "The timeout of {} has no effect, because omnipaxos.scheduling.record-runs is false. Remove that property",
                     method);
         }
+    }
+
+    private boolean recordsRuns() {
+        return environment.getProperty("omnipaxos.scheduling.record-runs", Boolean.class, true);
+    }
+
+    /** An annotation on the method replaces that of its class. */
+    private static boolean waits(Class<?> type, Method method) {
+        return waits(AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class) ? method : type);
+    }
+
+    private static boolean waits(AnnotatedElement element) {
+        LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(element, LeaderOnly.class);
+        return annotation != null && annotation.waitForUnfinished();
     }
 
     private static StartupFault withoutJob(String description) {

@@ -5,6 +5,7 @@ import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobStatus;
+import io.omnipaxos.spring.scheduling.JobWait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param passedTimes the latest missed and skipped times, newest first; null in the list of all jobs
  * @param requestedReruns the scheduled times whose rerun has not started yet; null in the list of all jobs
  * @param problem why the job does not run, or null
+ * @param waitingFor the run of a former leadership that keeps the next one from starting, or null
  */
 @Description
 public record JobDescription(
@@ -40,7 +42,48 @@ public record JobDescription(
         @Nullable RunDescription lastFailure,
         @Nullable List<PassedTimesDescription> passedTimes,
         @Nullable List<String> requestedReruns,
-        @Nullable ProblemDescription problem) {
+        @Nullable ProblemDescription problem,
+        @Nullable WaitDescription waitingFor) {
+
+    /** Takes the components of release 0.4.0. */
+    public JobDescription(
+            String name,
+            @Nullable String leadership,
+            List<String> schedules,
+            boolean declared,
+            boolean recorded,
+            boolean paused,
+            boolean runRequested,
+            @Nullable RunDescription lastRun,
+            @Nullable String nextRun,
+            @Nullable String runningSince,
+            String overdue,
+            TotalsDescription totals,
+            @Nullable List<RunDescription> history,
+            @Nullable RunDescription lastFailure,
+            @Nullable List<PassedTimesDescription> passedTimes,
+            @Nullable List<String> requestedReruns,
+            @Nullable ProblemDescription problem) {
+        this(
+                name,
+                leadership,
+                schedules,
+                declared,
+                recorded,
+                paused,
+                runRequested,
+                lastRun,
+                nextRun,
+                runningSince,
+                overdue,
+                totals,
+                history,
+                lastFailure,
+                passedTimes,
+                requestedReruns,
+                problem,
+                null);
+    }
 
     /** Takes the components of release 0.3.0. */
     public JobDescription(
@@ -164,6 +207,21 @@ public record JobDescription(
     @Description
     public record ProblemDescription(String reason, String since, String message) {}
 
+    /** See {@link JobWait}. */
+    @Description
+    public record WaitDescription(
+            long node,
+            @Nullable String host,
+            boolean alive,
+            @Nullable String until) {
+
+        static @Nullable WaitDescription of(@Nullable JobWait wait) {
+            return wait == null
+                    ? null
+                    : new WaitDescription(wait.node(), wait.host(), wait.alive(), Objects.toString(wait.until(), null));
+        }
+    }
+
     /** See {@link JobRecord.Totals}. */
     @Description
     public record TotalsDescription(long started, long interrupted, long missed, long skipped) {}
@@ -217,7 +275,8 @@ public record JobDescription(
                 problem == null
                         ? null
                         : new ProblemDescription(
-                                problem.reason().name(), problem.since().toString(), problem.message()));
+                                problem.reason().name(), problem.since().toString(), problem.message()),
+                WaitDescription.of(job.waitingFor()));
     }
 
     private static String time(long millis) {

@@ -12,11 +12,15 @@ import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.node.BeanLeadership;
 import io.omnipaxos.spring.node.NeverLeader;
+import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ContextKeyedJobs;
 import io.omnipaxos.spring.scheduling.KeyedJobs;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -109,6 +113,17 @@ class JobConfiguration {
                         omniPaxosLeaderships,
                         omniPaxosLeaderOnlyCalls,
                         properties.gracePeriod(),
-                        omniPaxosNodeDirectory);
+                        omniPaxosNodeDirectory,
+                        pid -> log instanceof RestartableNode node && isInContact(node, pid, omniPaxosDerivedSettings));
+    }
+
+    /** A request to a paused node fails only at its timeout, so the node must also have responded recently. */
+    private static boolean isInContact(RestartableNode node, long pid, DerivedSettings settings) {
+        Duration recently = Collections.max(List.of(settings.leaseDuration(), settings.electionTimeout()));
+        return node.status().stream()
+                .flatMap(status -> status.peers().stream())
+                .filter(peer -> peer.pid() == pid && peer.reachable())
+                .flatMap(peer -> Stream.ofNullable(peer.lastContact()))
+                .anyMatch(silence -> silence.compareTo(recently) < 0);
     }
 }

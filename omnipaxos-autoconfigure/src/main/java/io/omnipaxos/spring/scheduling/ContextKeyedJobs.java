@@ -7,6 +7,7 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.node.NeverLeader;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -172,6 +173,12 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
                         + " Leadership bean");
             }
             KeyedJobSettings shared = settings.get();
+            Duration timeout = Objects.requireNonNullElse(options.getTimeout(), shared.timeout());
+            Assert.state(
+                    !options.isWaitForUnfinished() || !timeout.isZero(),
+                    () -> "The keyed job '" + name
+                            + "' has waitForUnfinished() but no timeout, so a crash would stop its keys"
+                            + " forever. Add timeout(...) with the longest time that a run may take");
             Clock clock = Clock.systemUTC();
             KeyedLog log = new KeyedLog(name, clock);
             KeyedCall call = new KeyedCall(context.getBeanFactory(), name, options, handler);
@@ -181,7 +188,7 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
             return scheduledJobs.addKeyed(new KeyedDeclaration(
                     name,
                     options,
-                    Objects.requireNonNullElse(options.getTimeout(), shared.timeout()),
+                    timeout,
                     shared.maxKeys(),
                     shared.removalDelay(),
                     context.getBean(Timers.class).areRecorded(),

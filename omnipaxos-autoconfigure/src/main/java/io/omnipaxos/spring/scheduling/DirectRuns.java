@@ -7,6 +7,7 @@ import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
@@ -151,7 +152,7 @@ final class DirectRuns implements JobRunner {
         }
         try (admission) {
             Run run = complete(fencedAs, scheduledTime, task, admission);
-            Run.Result ended = run.report(leadership.holdsLease(admission.fencingToken()));
+            Run.Result ended = run.report(leadership.leaseState(admission.fencingToken()) != LeaseState.ENDED);
             // Spring's task wraps a checked exception, and a future wraps any.
             Throwable failure = ended.failure();
             boolean isWrapper =

@@ -2,9 +2,11 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.Turn;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link JobAdoption} decides whether this leadership may own the job.
+ *   <li>{@link UnfinishedRuns} decides whether it waits for a run of a former leadership.
  *   <li>{@link JobPlanner} decides which time starts next, and which are missed or skipped.
  *   <li>{@link JobTicker}, {@link JobSleep} and {@link PauseDetector} decide when the job takes a step: at a due
  *       time, after a change of its record or leadership, each tick during a run, and otherwise once a minute.
@@ -49,6 +52,7 @@ final class Job implements JobTimer.Owner {
     private final JobJournal journal;
     private final JobRuns runs;
     private final OtherLeaders otherLeaders;
+    private final UnfinishedRuns unfinished;
     private final JobPlanner planner;
     private final JobAdoption adoption;
     private final JobTimeouts timeouts;
@@ -80,14 +84,17 @@ final class Job implements JobTimer.Owner {
         this.journal = new JobJournal(options, environment.events(), environment.directory());
         this.runs = new JobRuns(writer, journal, options.rerunInterrupted());
         this.otherLeaders = new OtherLeaders(options, leadership, environment, timers);
-        this.planner = new JobPlanner(options, environment, tenure, writer, journal, runs, otherLeaders, timers);
-        this.adoption =
-                new JobAdoption(options, environment, liveTokens, tenure, writer, journal, runs, planner, timers);
-        this.timeouts = new JobTimeouts(options, environment, tenure, runs);
+        this.unfinished = new UnfinishedRuns(options, leadership, environment, liveTokens, tenure, runs);
+        this.planner =
+                new JobPlanner(options, environment, tenure, writer, journal, runs, unfinished, otherLeaders, timers);
+        this.adoption = new JobAdoption(
+                options, environment, liveTokens, tenure, writer, journal, runs, unfinished, planner, timers);
+        this.timeouts = new JobTimeouts(options, environment, tenure, runs, unfinished);
         this.report = new JobReport(
                 options,
                 tenure,
                 runs,
+                unfinished,
                 planner,
                 new OverdueRule(options, leadership, environment, tenure, writer, runs));
         this.sleep = new JobSleep(
@@ -138,7 +145,7 @@ final class Job implements JobTimer.Owner {
     synchronized JobSleep.Plan tick() {
         observe();
         JobRecord before = record();
-        otherLeaders.observe(before, tenure.now());
+        otherLeaders.observe(before, unfinished.describe(before, tenure.now()) != null, tenure.now());
         report.observe(before, timers, tenure.now());
         progress();
         JobRecord record = record();
@@ -268,11 +275,29 @@ final class Job implements JobTimer.Owner {
     private synchronized void changed(JobTimer timer, Run run) {
         long token = run.id().token();
         timer.changed(run, clock.millis());
-        runs.changed(run, leadership.holdsLease(token), record().turn().token() > token);
+        LeaseState lease = leadership.leaseState(token);
+        // An outage is the likely cause of an exception during it, so a job that repeats interrupted runs repeats this
+        // one.
+        boolean undisturbed =
+                lease == LeaseState.HELD || (lease == LeaseState.SUSPENDED && !options.rerunInterrupted());
+        runs.changed(run, undisturbed, record().turn().token() > token);
         if (run.state().isOver()) {
             tickSoon();
         } else {
             ticker.wake(this);
+        }
+    }
+
+    // On the thread that applies the log
+
+    /** Does not take the job's lock. */
+    void applied(JobCommand command) {
+        RunRecord living = command instanceof JobCommand.Start start ? start.livingRun() : null;
+        if (living != null) {
+            unfinished.signOfLife(living, clock.millis());
+            ticker.wake(this);
+        } else if (command instanceof JobCommand.Cancel cancel) {
+            unfinished.cancel(cancel.runs());
         }
     }
 
@@ -332,6 +357,7 @@ final class Job implements JobTimer.Owner {
 
     private void followRuns() {
         timeouts.check(record());
+        unfinished.follow(record());
         List<JobTimer> followed = new ArrayList<>(timers);
         followed.addAll(retired);
         for (JobTimer timer : followed) {
@@ -439,6 +465,11 @@ final class Job implements JobTimer.Owner {
     /** The runs on this node that are not over, the oldest first. */
     synchronized List<Run> activeRuns() {
         return runs.active();
+    }
+
+    /** See {@link UnfinishedRuns#living}. */
+    synchronized List<RunRecord> livingRuns() {
+        return unfinished.living(record(), clock.millis());
     }
 
     /** Returns whether this node has a run without a record. */

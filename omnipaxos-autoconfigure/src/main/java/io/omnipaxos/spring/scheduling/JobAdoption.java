@@ -3,7 +3,6 @@ package io.omnipaxos.spring.scheduling;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
-import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.ScheduleRecord;
 import io.omnipaxos.spring.scheduling.JobWriter.Result;
 import java.time.Duration;
@@ -18,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Only a token above all tokens in the record adopts the job.
- *   <li>Nothing is adopted or started while a run of another live token has not reported its result.
+ *   <li>Nothing is adopted or started while a run of another live token has not reported its result, or while the
+ *       job waits for {@link UnfinishedRuns}.
  *   <li>A leadership with a lower token gets a higher one when the job's token has ended. From a live token it takes only a job
  *       that is late, and only once, so the two cannot keep taking it from each other.
  * </ul>
@@ -43,6 +43,7 @@ final class JobAdoption {
     private final JobWriter writer;
     private final JobJournal journal;
     private final JobRuns runs;
+    private final UnfinishedRuns unfinished;
     private final JobPlanner planner;
     private final List<JobTimer> timers;
     private boolean timersChanged;
@@ -71,6 +72,7 @@ final class JobAdoption {
             JobWriter writer,
             JobJournal journal,
             JobRuns runs,
+            UnfinishedRuns unfinished,
             JobPlanner planner,
             List<JobTimer> timers) {
         this.options = options;
@@ -80,6 +82,7 @@ final class JobAdoption {
         this.writer = writer;
         this.journal = journal;
         this.runs = runs;
+        this.unfinished = unfinished;
         this.planner = planner;
         this.timers = timers;
     }
@@ -106,15 +109,16 @@ final class JobAdoption {
         }
         // The former leadership may have claimed a run just before the adoption.
         exclusive = exclusive || !isRunningElsewhere(record);
-        if (!exclusive) {
+        boolean owns = exclusive && !unfinished.holdBack(record);
+        if (!owns) {
             tenure.beginGap();
         }
-        return exclusive;
+        return owns;
     }
 
     /** Such a run need not wait for the adoption to be committed. */
     boolean allowsUnrecordedRun(JobRecord record) {
-        return isAdopted(record) ? owns(record) : !needsHigherToken(record) && !isRunningElsewhere(record);
+        return isAdopted(record) ? owns(record) : !mustWait(record);
     }
 
     /** Returns whether a command was written. */
@@ -126,7 +130,7 @@ final class JobAdoption {
         if (isCurrent || !planner.hasJob() || !tenure.isAdmitting()) {
             return false;
         }
-        if (!isAdopted(record) && (needsHigherToken(record) || isRunningElsewhere(record))) {
+        if (!isAdopted(record) && mustWait(record)) {
             tenure.beginGap();
             if (needsHigherToken(record) && isUnserved(record)) {
                 renew(highestToken(record));
@@ -153,6 +157,10 @@ final class JobAdoption {
         return true;
     }
 
+    private boolean mustWait(JobRecord record) {
+        return needsHigherToken(record) || isRunningElsewhere(record) || unfinished.holdBack(record);
+    }
+
     /** A name and the cluster's leader can have the same number, so the record's turn must also be one of this node. */
     private boolean isAdopted(JobRecord record) {
         return ownToken == tenure.token() && record.turn().token() == ownToken && writer.hasIssued(record.turn());
@@ -171,11 +179,10 @@ final class JobAdoption {
                 .reduce(record.turn().token(), Math::max);
     }
 
-    /** An adoption records all unfinished runs as interrupted, without a duration. */
     private boolean isRunningElsewhere(JobRecord record) {
         return record.runs().stream()
                 .filter(run -> run.id().token() != tenure.token() || run.claim().node() != tenure.pid())
-                .filter(run -> run.isRunning() || (run.outcome() == Outcome.INTERRUPTED && run.durationMillis() < 0))
+                .filter(UnfinishedRuns::isUnreported)
                 .anyMatch(run -> liveTokens.isLive(
                         run.id().token(), holder -> holder == run.claim().node(), tenure.now()));
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /**
  * What the jobs of one node share.
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  * @param executor runs ticks and appends, on a thread that is never inside leader-only work
  * @param levelSettled completes when the cluster has run records, or when jobs no longer wait for that
  * @param tick how often each job looks at its leadership, its record and the clock
+ * @param inContact whether another node, given by its pid, responds at present
  */
 record JobEnvironment(
         ServiceLog log,
@@ -29,6 +31,7 @@ record JobEnvironment(
         Duration tick,
         Duration gracePeriod,
         NodeDirectory directory,
+        LongPredicate inContact,
         JobEvents events,
         AppendWindow window) {
 
@@ -40,7 +43,8 @@ record JobEnvironment(
             CompletableFuture<Boolean> levelSettled,
             Duration tick,
             Duration gracePeriod,
-            NodeDirectory directory) {
+            NodeDirectory directory,
+            LongPredicate inContact) {
         this(
                 log,
                 records,
@@ -50,6 +54,7 @@ record JobEnvironment(
                 tick,
                 gracePeriod,
                 directory,
+                inContact,
                 new JobEvents(records),
                 new AppendWindow(System::nanoTime));
     }

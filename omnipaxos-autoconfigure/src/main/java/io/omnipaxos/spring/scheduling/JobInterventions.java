@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,23 +68,28 @@ final class JobInterventions {
     /**
      * Names the runs that it has seen, so that a request that arrives late cannot stop the next run.
      *
+     * @param living the runs that are at work without a token. Their nodes see the request even if the record refuses it
      * @param cancelUnrecorded stops the runs of this node that have no record, and returns whether there are any
      */
-    CompletableFuture<Void> cancel(String job, Instant startedBy, BooleanSupplier cancelUnrecorded) {
+    CompletableFuture<Void> cancel(
+            String job, Instant startedBy, Supplier<List<RunRecord>> living, BooleanSupplier cancelUnrecorded) {
         return currentRecord(job, "Cancelling a run")
                 .thenCompose(record -> {
                     boolean stoppedHere = cancelUnrecorded.getAsBoolean();
-                    List<Turn> running = record.runs().stream()
-                            .filter(RunRecord::isRunning)
+                    List<RunRecord> alive = living.get();
+                    List<Turn> running = Stream.concat(
+                                    record.runs().stream().filter(RunRecord::isRunning), alive.stream())
                             .filter(run -> !Instant.ofEpochMilli(run.claim().startedAt())
                                     .isAfter(startedBy))
                             .map(RunRecord::id)
+                            .distinct()
                             .toList();
+                    boolean stopsLiving = alive.stream().map(RunRecord::id).anyMatch(running::contains);
                     return running.isEmpty()
                             ? CompletableFuture.completedFuture(stoppedHere)
                             : environment
                                     .append(job, new JobCommand.Cancel(running))
-                                    .thenApply(accepted -> accepted || stoppedHere);
+                                    .thenApply(accepted -> accepted || stoppedHere || stopsLiving);
                 })
                 .thenAccept(accepted -> {
                     if (!accepted) {

@@ -4,6 +4,7 @@ import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class JobLeadership {
     private long watchedUntil = Schedule.LONG_AGO;
     private PauseDetector.Gap clockGap = PauseDetector.Gap.NONE;
     private long gapEnd = Schedule.LONG_AGO;
+    private long admittingSince = Schedule.LONG_AGO;
     private long token;
     private long pid;
     private boolean admitting;
@@ -42,6 +44,7 @@ final class JobLeadership {
         PauseDetector.Reading reading = clock.read();
         boolean paused = reading.gap().number() != clockGap.number();
         boolean watched = admitting && !gapBegun;
+        long admittedWith = admitting ? token : 0;
         clockGap = reading.gap();
         now = reading.now();
         watchedUntil = paused ? clockGap.start() : now;
@@ -54,6 +57,9 @@ final class JobLeadership {
         if (admitting && token == retiredToken) {
             admitting = false;
             askForRenewal();
+        }
+        if (admitting && (token != admittedWith || paused)) {
+            admittingSince = now;
         }
         if (admitting && !watched) {
             gapEnd = now;
@@ -158,7 +164,21 @@ final class JobLeadership {
         return watchedUntil;
     }
 
-    /** The token whose lease this node holds, also during the drain; otherwise 0. */
+    /** Since when this node has admitted work with its token, without a suspension or a pause. */
+    long admittingSince() {
+        return admittingSince;
+    }
+
+    /** Whether a token of this node is gone for good. One that is only suspended may return. */
+    boolean hasEnded(long own) {
+        return own != token && leadership.leaseState(own) == LeaseState.ENDED;
+    }
+
+    boolean isSuspended(long own) {
+        return own != token && leadership.leaseState(own) == LeaseState.SUSPENDED;
+    }
+
+    /** The token whose lease this node holds, also during the drain; otherwise 0, also while it is suspended. */
     long token() {
         return token;
     }

@@ -10,11 +10,17 @@ import org.slf4j.Logger;
  * @param timeout of each run, or zero for none
  */
 record JobOptions(
-        String name, String leadership, boolean catchUp, boolean rerunInterrupted, Duration timeout, JobScope scope) {
+        String name,
+        String leadership,
+        boolean catchUp,
+        boolean rerunInterrupted,
+        Duration timeout,
+        boolean waitForUnfinished,
+        JobScope scope) {
 
-    /** Creates the options of an annotated method. */
+    /** Creates the options of an annotated method that does not wait for a silent node. */
     JobOptions(String name, String leadership, boolean catchUp, boolean rerunInterrupted, Duration timeout) {
-        this(name, leadership, catchUp, rerunInterrupted, timeout, JobScope.Annotated.INSTANCE);
+        this(name, leadership, catchUp, rerunInterrupted, timeout, false, JobScope.Annotated.INSTANCE);
     }
 
     Logger log() {

@@ -38,6 +38,7 @@ final class JobPlanner {
     private final JobWriter writer;
     private final JobJournal journal;
     private final JobRuns runs;
+    private final UnfinishedRuns unfinished;
     private final List<JobTimer> timers;
     private final FormerSchedules former;
     private final OtherLeaders otherLeaders;
@@ -55,6 +56,7 @@ final class JobPlanner {
             JobWriter writer,
             JobJournal journal,
             JobRuns runs,
+            UnfinishedRuns unfinished,
             OtherLeaders otherLeaders,
             List<JobTimer> timers) {
         this.options = options;
@@ -63,6 +65,7 @@ final class JobPlanner {
         this.writer = writer;
         this.journal = journal;
         this.runs = runs;
+        this.unfinished = unfinished;
         this.otherLeaders = otherLeaders;
         this.timers = timers;
         this.former = new FormerSchedules(
@@ -276,7 +279,12 @@ final class JobPlanner {
     }
 
     Schedule.Situation situation(JobTimer timer, JobRecord record) {
-        return timer.situation(tenure, record, environment.gracePeriod().toMillis(), options.catchUp());
+        return timer.situation(
+                tenure,
+                record,
+                environment.gracePeriod().toMillis(),
+                options.catchUp(),
+                unfinished.busyUntil(timer.schedule()));
     }
 
     boolean isRecorded(JobTimer timer) {

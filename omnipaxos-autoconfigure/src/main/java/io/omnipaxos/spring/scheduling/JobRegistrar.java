@@ -2,12 +2,15 @@ package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.timers.Timers;
+import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.spring.StartupFault;
 import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.BiFunction;
@@ -137,6 +140,12 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
                         Objects.requireNonNullElse(declaration.zone(), clock.getZone()),
                         timers.daylightSaving(),
                         overlaps);
+        if (declaration.options().waitForUnfinished() && !schedule.isRecorded()) {
+            throw new OmniPaxosStartupException(List.of(new StartupFault(
+                    "The job " + declaration.options().name() + " has waitForUnfinished, but runs of a period under ten"
+                            + " seconds are not recorded.",
+                    "Use a period of at least ten seconds, or a cron expression such as \"*/5 * * * * *\".")));
+        }
         SchedulerThreads threads = new SchedulerThreads(target);
         threads.start();
         if (task instanceof IntervalTask && schedule.isRecorded() && threads.wrapsOnlyPeriodicTasks()) {

@@ -18,6 +18,7 @@ final class JobReport {
     private final JobOptions options;
     private final JobLeadership tenure;
     private final JobRuns runs;
+    private final UnfinishedRuns unfinished;
     private final JobPlanner planner;
     private final OverdueRule rule;
 
@@ -26,10 +27,17 @@ final class JobReport {
 
     private volatile @Nullable JobProblem reported;
 
-    JobReport(JobOptions options, JobLeadership tenure, JobRuns runs, JobPlanner planner, OverdueRule rule) {
+    JobReport(
+            JobOptions options,
+            JobLeadership tenure,
+            JobRuns runs,
+            UnfinishedRuns unfinished,
+            JobPlanner planner,
+            OverdueRule rule) {
         this.options = options;
         this.tenure = tenure;
         this.runs = runs;
+        this.unfinished = unfinished;
         this.planner = planner;
         this.rule = rule;
     }
@@ -49,7 +57,7 @@ final class JobReport {
     @Nullable
     Delay delay(JobRecord record, List<JobTimer> timers, long now) {
         return observe(record, timers, now) || tenure.isAdmitting()
-                ? rule.apply(record, latestRuns(record), watched, now)
+                ? rule.apply(record, latestRuns(record, now), watched, unfinished.describe(record, now), now)
                 : null;
     }
 
@@ -74,7 +82,7 @@ final class JobReport {
     JobStatus status(JobRecord record, List<JobTimer> timers, long now) {
         Delay delay = delay(record, timers, now);
         List<JobTimer> declared = timers.isEmpty() ? watched : timers;
-        List<RunRecord> latest = latestRuns(record);
+        List<RunRecord> latest = latestRuns(record, now);
         long next = Schedule.NEVER;
         for (JobTimer timer : declared) {
             ScheduleRecord schedule = record.schedule(timer.schedule().key());
@@ -95,12 +103,20 @@ final class JobReport {
                         delay == null || delay.reason() == Reason.STILL_RUNNING
                                 ? Duration.ZERO
                                 : Duration.ofMillis(now - delay.since()),
-                        delay != null && confirmed != null ? confirmed.at(now) : lastTime(record, latest, now));
+                        delay != null && confirmed != null ? confirmed.at(now) : lastTime(record, latest, now),
+                        unfinished.describe(record, now));
     }
 
-    private List<RunRecord> latestRuns(JobRecord record) {
+    private List<RunRecord> latestRuns(JobRecord record, long now) {
         List<RunRecord> latest = new ArrayList<>(record.runs());
-        if (latest.addAll(runs.unrecorded(tenure.token()))) {
+        boolean added = latest.addAll(runs.unrecorded(tenure.token()));
+        for (RunRecord living : unfinished.living(record, now)) {
+            if (latest.stream().noneMatch(run -> run.isRunning() && run.id().equals(living.id()))) {
+                latest.removeIf(run -> run.id().equals(living.id()));
+                added = latest.add(living);
+            }
+        }
+        if (added) {
             latest.sort(Comparator.comparingLong(run -> run.claim().startedAt()));
         }
         return latest;

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.Stream;
 
 /**
  * The runs of a job on this node, from their claim until the log has their result or their return. Each holds an admission for that
@@ -44,17 +43,12 @@ final class JobRuns {
 
     /** The runs that are claimed, and neither over nor abandoned, the oldest first. */
     List<Run> active() {
-        return active.isEmpty()
-                ? List.of()
-                : active.stream().filter(run -> !run.hasOutlivedToken()).toList();
+        return List.copyOf(active);
     }
 
-    /** The abandoned runs whose work continues, including those that have outlived their token. */
+    /** The abandoned runs whose work continues. */
     List<Run> abandoned() {
-        return !hasWork()
-                ? List.of()
-                : Stream.concat(abandoned.stream(), active.stream().filter(Run::hasOutlivedToken))
-                        .toList();
+        return List.copyOf(abandoned);
     }
 
     /** A queued {@code @Async} call does not count, because its executor may have discarded it. */

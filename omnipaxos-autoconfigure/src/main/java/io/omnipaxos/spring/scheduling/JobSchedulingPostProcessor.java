@@ -199,7 +199,15 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                     annotation.catchUp(),
                     annotation.rerunInterrupted(),
                     new DeclaredTimeouts((ConfigurableBeanFactory) Objects.requireNonNull(beanFactory))
-                            .of(type, method));
+                            .of(type, method),
+                    annotation.waitForUnfinished(),
+                    JobScope.Annotated.INSTANCE);
+        }
+        if (!declared.hasStatedName() && annotation.waitForUnfinished()) {
+            throw fault(
+                    method + " has waitForUnfinished, but its runs are not recorded for a second instance of the bean '"
+                            + owner + "'.",
+                    "Move the method to a singleton bean that serves all instances.");
         }
         if (!declared.hasStatedName()) {
             logger.warn("Runs of " + method + " are not recorded for a second instance of the bean '" + owner

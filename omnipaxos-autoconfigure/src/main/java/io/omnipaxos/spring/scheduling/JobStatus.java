@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param overdue the age of the oldest due time that has not run; zero while a run is in progress
  * @param running for how long the oldest unfinished run has lasted, or zero
  * @param problem why the job does not run; null if it does, during a short delay, and if it is not declared
+ * @param waitingFor the run of a former leadership that keeps the next one from starting; null if there is none, and for a keyed job
+ *     as a whole
  */
 public record JobStatus(
         String name,
@@ -36,7 +38,8 @@ public record JobStatus(
         @Nullable Instant runningSince,
         Duration overdue,
         Duration running,
-        @Nullable JobProblem problem) {
+        @Nullable JobProblem problem,
+        @Nullable JobWait waitingFor) {
 
     /** Creates a status without a problem. */
     public JobStatus(
@@ -67,6 +70,40 @@ public record JobStatus(
                 runningSince,
                 overdue,
                 running,
+                null);
+    }
+
+    /** Creates a status without a wait. */
+    public JobStatus(
+            String name,
+            @Nullable String leadership,
+            List<String> schedules,
+            boolean declared,
+            boolean recorded,
+            boolean paused,
+            boolean runRequested,
+            List<RunRecord> runs,
+            JobRecord.Totals totals,
+            @Nullable Instant nextRun,
+            @Nullable Instant runningSince,
+            Duration overdue,
+            Duration running,
+            @Nullable JobProblem problem) {
+        this(
+                name,
+                leadership,
+                schedules,
+                declared,
+                recorded,
+                paused,
+                runRequested,
+                runs,
+                totals,
+                nextRun,
+                runningSince,
+                overdue,
+                running,
+                problem,
                 null);
     }
 
@@ -107,7 +144,7 @@ public record JobStatus(
     }
 
     /** Adds the verdict of a node that declares the job. */
-    JobStatus with(Duration delay, @Nullable JobProblem cause) {
+    JobStatus with(Duration delay, @Nullable JobProblem cause, @Nullable JobWait wait) {
         return new JobStatus(
                 name,
                 leadership,
@@ -122,7 +159,8 @@ public record JobStatus(
                 runningSince,
                 delay,
                 running,
-                cause);
+                cause,
+                wait);
     }
 
     /** The latest run that has ended. */

@@ -89,6 +89,12 @@ final class JobTicker {
         this.names = names;
         this.environment = environment;
         environment.records().addListener(this::wakeJob, this::wakeAll);
+        environment.records().addCommandListener((name, command) -> {
+            Job job = jobs.get(name);
+            if (job != null) {
+                job.applied(command);
+            }
+        });
     }
 
     void add(Job job) {

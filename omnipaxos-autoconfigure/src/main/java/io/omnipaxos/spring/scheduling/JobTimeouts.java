@@ -4,15 +4,17 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Stops the runs of a job that exceed its timeout or that an operator cancels. A run that is still at work one drain timeout later is
- * abandoned, and its token ends. So is a run that outlives its token. Guarded by the job.
+ * abandoned, and its token ends. Guarded by the job.
  */
 final class JobTimeouts {
 
@@ -27,18 +29,25 @@ final class JobTimeouts {
     private final JobEnvironment environment;
     private final JobLeadership tenure;
     private final JobRuns runs;
+    private final UnfinishedRuns unfinished;
 
     /** The runs that were told to stop, and for how long each had run by then. */
     private final Map<Run, Duration> stopping = new LinkedHashMap<>();
 
-    /** The runs whose token has ended, and when that was first seen. */
-    private final Map<Run, Long> outliving = new LinkedHashMap<>();
+    /** The runs whose token has ended. */
+    private final Set<Run> outliving = new HashSet<>();
 
-    JobTimeouts(JobOptions options, JobEnvironment environment, JobLeadership tenure, JobRuns runs) {
+    JobTimeouts(
+            JobOptions options,
+            JobEnvironment environment,
+            JobLeadership tenure,
+            JobRuns runs,
+            UnfinishedRuns unfinished) {
         this.options = options;
         this.environment = environment;
         this.tenure = tenure;
         this.runs = runs;
+        this.unfinished = unfinished;
     }
 
     boolean allowsRun() {
@@ -47,16 +56,16 @@ final class JobTimeouts {
 
     void check(JobRecord record) {
         Map.copyOf(stopping).forEach(this::follow);
-        outliving.keySet().retainAll(runs.active());
+        outliving.retainAll(runs.active());
         for (Run run : runs.active()) {
             if (stopping.containsKey(run)) {
                 continue;
             }
-            if (isCancelled(run, record)) {
+            if (isCancelled(run, record) || unfinished.isCancelled(run)) {
                 stop(run, Outcome.CANCELLED, "was cancelled by an operator");
             } else if (!options.timeout().isZero() && run.elapsed().compareTo(options.timeout()) >= 0) {
                 stop(run, Outcome.TIMED_OUT, "has exceeded its timeout of " + options.timeout());
-            } else if (run.id().token() != tenure.token() && run.isWorking()) {
+            } else if (tenure.hasEnded(run.id().token()) && run.isWorking()) {
                 followWithoutToken(run);
             }
         }
@@ -111,46 +120,28 @@ final class JobTimeouts {
         if (run.elapsed().minus(stoppedAfter).compareTo(tenure.drainTimeout()) >= 0) {
             stopping.remove(run);
             abandon(run);
-        } else if (!tenure.admits(token)) {
+        } else if (!tenure.admits(token) && !tenure.isSuspended(token)) {
             // The token ends anyway. Without a result, the next leader would record an interruption and might rerun it.
             tenure.retire(token);
             run.abandon();
         }
     }
 
-    /** Another node would not wait for this run, so this one does not either when it leads again. A lost lease usually
-     * interrupts nothing: such a run gets one drain timeout to finish, or is left to its own timeout. */
+    /** The job waits for such a run. A later handover does not, if an earlier one has already interrupted it. */
     private void followWithoutToken(Run run) {
-        if (!outliving.containsKey(run) && !run.wasInterrupted()) {
+        if (outliving.add(run)) {
             options.log()
                     .warn(
-                            "The run of the job {} for {} continues after its token {} has ended, and can overlap the next leader's run. Only"
-                                    + " the transactions of @LeaderOnly(fenced = true) are protected. To stop such runs, set"
-                                    + " omnipaxos.lease.interrupt-on-loss=true",
+                            "The run of the job {} for {} continues after its token {} has ended. No further run starts on a node that"
+                                    + " knows of it, until it ends, times out, or is stopped with the action cancel-job{}",
                             run.job(),
                             time(run),
-                            run.id().token());
+                            run.id().token(),
+                            run.wasInterrupted() ? stacks(run) : "");
         }
-        long since = outliving.computeIfAbsent(run, first -> tenure.now());
-        boolean drained = Duration.ofMillis(Math.abs(tenure.now() - since)).compareTo(tenure.drainTimeout()) >= 0;
-        boolean abandons = run.wasInterrupted()
-                ? drained || tenure.isAdmitting()
-                : drained && tenure.isAdmitting() && options.timeout().isZero();
-        if (!abandons) {
-            return;
-        }
-        options.log()
-                .warn(
-                        "The run of the job {} for {} has outlived its token {}, and is abandoned. If it ends, its result"
-                                + " is recorded. {}{}",
-                        run.job(),
-                        time(run),
-                        run.id().token(),
-                        OPEN_TRANSACTION,
-                        stacks(run));
-        run.outlive();
-        if (!allowsRun()) {
-            suspend(run, tenure.isAdmitting() ? tenure.token() : run.id().token());
+        if (run.wasInterrupted()) {
+            run.releaseHandovers();
+            run.closeAdmission();
         }
     }
 
@@ -170,7 +161,7 @@ final class JobTimeouts {
         if (allowsRun()) {
             tenure.retire(run.id().token());
         } else {
-            suspend(run, run.id().token());
+            suspend(run, tenure.isAdmitting() ? tenure.token() : run.id().token());
         }
     }
 

@@ -142,7 +142,11 @@ final class JobTimer {
                         situation);
     }
 
-    Schedule.Situation situation(JobLeadership leadership, JobRecord record, long gracePeriod, boolean catchUp) {
+    /** @param awaitedUntil when a run of a former leadership ended, which counts like one of this timer */
+    Schedule.Situation situation(
+            JobLeadership leadership, JobRecord record, long gracePeriod, boolean catchUp, long awaitedUntil) {
+        long busyUntil = busyUntil(leadership.now());
+        boolean awaited = !task.overlaps() && awaitedUntil > busyUntil && awaitedUntil <= leadership.now();
         return new Schedule.Situation(
                 leadership.now(),
                 leadership.gapEnd(),
@@ -150,8 +154,8 @@ final class JobTimer {
                 record.paused(),
                 leadership.isDraining(),
                 isOccupied(),
-                busyUntil(leadership.now()),
-                punctual,
+                awaited ? awaitedUntil : busyUntil,
+                awaited || punctual,
                 catchUp && lastCatchUp != leadership.gapEnd());
     }
 
@@ -421,20 +425,17 @@ final class JobTimer {
     /** Follows a run into its current state. */
     void changed(Run run, long now) {
         State state = run.state();
-        if (!state.isOver() && !run.hasOutlivedToken()) {
+        if (!state.isOver()) {
             return;
         }
-        boolean abandoned = state == State.ABANDONED || run.hasOutlivedToken();
-        if (abandoned && occupants.contains(run) && run.holdsSchedulerThread()) {
+        if (state == State.ABANDONED && occupants.contains(run) && run.holdsSchedulerThread()) {
             hung.add(run);
             task.threads().addSpares(1);
         } else if (!run.holdsSchedulerThread() && hung.remove(run)) {
             task.threads().addSpares(-1);
         }
         vacate(run, now);
-        if (state.isOver()) {
-            firings.remove(run);
-        }
+        firings.remove(run);
         unstarted = run.equals(unstarted) ? null : unstarted;
         // A time that goes back to the schedule must not count as one that passed during a run.
         if (state == State.RETURNED && scheduledUntil != Schedule.NEVER) {

@@ -176,6 +176,7 @@ final class KeyGroup {
                             options.isCatchUp(),
                             options.isRerunInterrupted(),
                             declaration.timeout(),
+                            options.isWaitForUnfinished(),
                             this),
                     leadership);
             ticker.add(job);

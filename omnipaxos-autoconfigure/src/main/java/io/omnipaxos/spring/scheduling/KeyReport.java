@@ -92,7 +92,10 @@ final class KeyReport {
             return Optional.of(
                     problem == null
                             ? status
-                            : status.with(status.overdue(), withMessage(problem, KeyText.advice(problem.message()))));
+                            : status.with(
+                                    status.overdue(),
+                                    withMessage(problem, KeyText.advice(problem.message())),
+                                    status.waitingFor()));
         }
         String name = KeyNames.jobName(job, key);
         JobRecord stored = environment.records().record(name);
@@ -108,7 +111,8 @@ final class KeyReport {
                         Duration.ZERO,
                         invalid == null
                                 ? null
-                                : JobProblem.of(Reason.INVALID_KEY, invalid.since(), now, invalid.error())));
+                                : JobProblem.of(Reason.INVALID_KEY, invalid.since(), now, invalid.error()),
+                        null));
     }
 
     Sum sum() {

@@ -13,6 +13,7 @@ public final class KeyedJobOptions {
     private @Nullable Duration timeout;
     private boolean catchUp;
     private boolean rerunInterrupted;
+    private boolean waitForUnfinished;
     private boolean fenced;
     private boolean transactional;
     private @Nullable BiConsumer<String, Runnable> around;
@@ -79,6 +80,16 @@ public final class KeyedJobOptions {
         return copy;
     }
 
+    /**
+     * Lets the next holder of a key wait for the unfinished run of a silent node, as {@link
+     * io.omnipaxos.spring.LeaderOnly#waitForUnfinished()} does. The job must have a {@linkplain #timeout timeout}.
+     */
+    public KeyedJobOptions waitForUnfinished() {
+        KeyedJobOptions copy = copy();
+        copy.waitForUnfinished = true;
+        return copy;
+    }
+
     /** Fences the handler's transactions with the token of its key. */
     public KeyedJobOptions fenced() {
         KeyedJobOptions copy = copy();
@@ -136,6 +147,10 @@ public final class KeyedJobOptions {
         return rerunInterrupted;
     }
 
+    boolean isWaitForUnfinished() {
+        return waitForUnfinished;
+    }
+
     boolean isFenced() {
         return fenced;
     }
@@ -156,6 +171,7 @@ public final class KeyedJobOptions {
         copy.timeout = timeout;
         copy.catchUp = catchUp;
         copy.rerunInterrupted = rerunInterrupted;
+        copy.waitForUnfinished = waitForUnfinished;
         copy.fenced = fenced;
         copy.transactional = transactional;
         copy.around = around;

@@ -52,7 +52,8 @@ final class OtherLeaders {
         nameRequest = request;
     }
 
-    void observe(JobRecord record, long now) {
+    /** @param waits whether the leader waits for an unfinished run, and therefore has not adopted the job */
+    void observe(JobRecord record, boolean waits, long now) {
         if (timers.isEmpty()) {
             lackedUntil = leadership.isLeader() ? now : lackedUntil;
             return;
@@ -62,8 +63,10 @@ final class OtherLeaders {
         boolean adopted = leader != null && hasAdopted(leader, record, options, environment);
         boolean hasRecord = environment.hasRecords()
                 && timers.stream().anyMatch(timer -> timer.schedule().isRecorded());
-        boolean lacks =
-                leader != null && hasRecord && (!adopted || record.schedules().isEmpty());
+        boolean lacks = leader != null
+                && hasRecord
+                && !waits
+                && (!adopted || record.schedules().isEmpty());
         lackedSince = lacks ? Math.min(lackedSince, now) : NEVER;
         lackedUntil = now - lackedSince >= ADOPTION_MILLIS ? now : lackedUntil;
         switchedOffSince = adopted && isSwitchedOff(record) ? Math.min(switchedOffSince, now) : NEVER;

@@ -81,18 +81,21 @@ final class OverdueRule {
      * Returns null if the job is on time.
      *
      * @param latest the runs of the record, and those that only this node knows
+     * @param wait for the run of a former leadership. A living run is judged like any other, and a silent one by its timeout
      */
     @Nullable
-    Delay apply(JobRecord record, List<RunRecord> latest, List<JobTimer> timers, long now) {
+    Delay apply(JobRecord record, List<RunRecord> latest, List<JobTimer> timers, @Nullable JobWait wait, long now) {
         observe(record, now);
         Leader leader = leadership.leader().orElse(null);
         knownLeaderSince = Objects.equals(leader, knownLeader) ? knownLeaderSince : now;
         knownLeader = leader;
         boolean adopted = leader != null
-                && (tenure.isAdmitting() || OtherLeaders.hasAdopted(leader, record, options, environment));
+                && (tenure.isAdmitting()
+                        || wait != null
+                        || OtherLeaders.hasAdopted(leader, record, options, environment));
         boolean trusted = leader != null && !servesHere(record) && (adopted || !environment.adoptsAllJobs());
         trustedUntil = trusted || tenure.isDraining() ? now : Math.min(trustedUntil, now);
-        if (record.paused() || tenure.isDraining() || timers.isEmpty()) {
+        if (record.paused() || tenure.isDraining() || timers.isEmpty() || (wait != null && !wait.alive())) {
             waitingSince = Schedule.NEVER;
             return null;
         }

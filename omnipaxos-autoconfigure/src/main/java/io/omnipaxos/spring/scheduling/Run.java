@@ -67,7 +67,6 @@ final class Run {
     private long beganAt = Schedule.NEVER;
     private long beganNanos = System.nanoTime();
     private volatile boolean interrupted;
-    private volatile boolean outlived;
 
     /**
      * @param admission held until the result is recorded, so that a handover waits for it
@@ -172,14 +171,6 @@ final class Run {
     /** Records the reason of the stop now and frees the schedule, although the work continues. Applies only to a stopping run. */
     void abandon() {
         change(() -> state = state == State.STOPPING ? State.ABANDONED : state);
-    }
-
-    /** Frees the schedule from a run that has outlived its token. Its state stays, so it still reports its own result when it ends. */
-    void outlive() {
-        outlived = true;
-        releaseHandovers();
-        closeAdmission();
-        listener.accept(this);
     }
 
     /** No handover waits for the run's work any longer. */
@@ -304,11 +295,6 @@ final class Run {
     /** Whether its leadership has ended and has interrupted it. */
     boolean wasInterrupted() {
         return interrupted;
-    }
-
-    /** See {@link #outlive}. */
-    boolean hasOutlivedToken() {
-        return outlived;
     }
 
     /** When it began on the job's clock, or {@link Schedule#NEVER}. */

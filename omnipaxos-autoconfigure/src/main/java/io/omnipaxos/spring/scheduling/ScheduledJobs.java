@@ -29,6 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +82,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         this(log, records, leadership, leaderships, calls, gracePeriod, NodeDirectory.NONE);
     }
 
-    /** For the auto-configuration, which supplies the names of the nodes. Not API. */
+    /** Not API. */
     public ScheduledJobs(
             ServiceLog log,
             JobService records,
@@ -90,10 +91,23 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
             LeaderOnlyCalls calls,
             Duration gracePeriod,
             NodeDirectory directory) {
+        this(log, records, leadership, leaderships, calls, gracePeriod, directory, pid -> false);
+    }
+
+    /** For the auto-configuration, which supplies the names of the nodes, and which of them respond. Not API. */
+    public ScheduledJobs(
+            ServiceLog log,
+            JobService records,
+            Leadership leadership,
+            Leaderships leaderships,
+            LeaderOnlyCalls calls,
+            Duration gracePeriod,
+            NodeDirectory directory,
+            LongPredicate inContact) {
         this.ticker = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("jobs"));
         ticker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.environment = new JobEnvironment(
-                log, records, calls, ticker, new CompletableFuture<>(), TICK, gracePeriod, directory);
+                log, records, calls, ticker, new CompletableFuture<>(), TICK, gracePeriod, directory, inContact);
         this.jobTicker = new JobTicker(environment, () -> leaderships);
         this.keyed = new KeyedJobRegistry(environment);
         this.leaderships = new LeadershipResolver(() -> leadership, () -> leaderships);
@@ -223,7 +237,8 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     }
 
     /**
-     * Asks the job's leader to stop the runs that are in progress, as a timeout does. The schedule continues. A run without a record can be
+     * Asks the job's leader to stop the runs that are in progress, as a timeout does. The schedule continues. Also ends a
+     * {@linkplain JobWait wait} for the run of a silent node. A run without a record can be
      * cancelled only on its own node.
      *
      * @return completes when the request is committed; fails with {@link IllegalArgumentException} for an unknown job,
@@ -243,7 +258,11 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         return find(name).isEmpty()
                 ? unknownJob()
                 : new JobInterventions(environment)
-                        .cancel(name, startedBy, () -> own != null && own.cancelUnrecorded(startedBy));
+                        .cancel(
+                                name,
+                                startedBy,
+                                own == null ? List::of : own::livingRuns,
+                                () -> own != null && own.cancelUnrecorded(startedBy));
     }
 
     private static CompletableFuture<Void> unknownJob() {

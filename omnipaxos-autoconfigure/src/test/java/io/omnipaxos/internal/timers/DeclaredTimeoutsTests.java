@@ -16,6 +16,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.annotation.AliasFor;
+import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -64,8 +65,22 @@ class DeclaredTimeoutsTests {
                                 "undefined() cannot be used",
                                 "notScheduled() has a timeout, but is not a job",
                                 "once() has a timeout, but is not a job",
+                                "waitsForever() has waitForUnfinished but no timeout",
+                                "waitsWithoutSchedule() has waitForUnfinished, but is not a job",
                                 "Limited.composed() has a timeout, but is not a job",
                                 "WithoutJobs has a timeout, but none of its methods is a job"));
+    }
+
+    @Test
+    void startupFailsForAWaitWithoutRunRecords() {
+        application
+                .withBean(Frequent.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("under ten seconds are not recorded"));
+        application
+                .withBean(Frequent.class)
+                .withPropertyValues("omnipaxos.scheduling.record-runs=false")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("which needs run records"));
     }
 
     @Test
@@ -114,6 +129,14 @@ class DeclaredTimeoutsTests {
         void run() {}
     }
 
+    @EnableScheduling
+    static class Frequent {
+
+        @LeaderOnly(timeout = "1m", waitForUnfinished = true)
+        @Scheduled(fixedDelay = 5000)
+        void run() {}
+    }
+
     static class Faulty {
 
         @Nightly("30 minutes")
@@ -131,6 +154,13 @@ class DeclaredTimeoutsTests {
         @LeaderOnly(timeout = "1m")
         @Scheduled(initialDelay = 1)
         void once() {}
+
+        @LeaderOnly(waitForUnfinished = true)
+        @Scheduled(cron = "@daily")
+        void waitsForever() {}
+
+        @LeaderOnly(waitForUnfinished = true)
+        void waitsWithoutSchedule() {}
     }
 
     @LeaderOnly(timeout = "1m")

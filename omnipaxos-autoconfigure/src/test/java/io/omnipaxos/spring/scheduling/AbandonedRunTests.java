@@ -90,27 +90,30 @@ class AbandonedRunTests {
     }
 
     @Test
-    void aRunThatOutlivesItsTokenFreesItsScheduleAndReportsItsEndLate() throws Exception {
+    void aRunThatOutlivesItsTokenIsWaitedForUntilItIsCancelled() throws Exception {
         CompletableFuture<Void> hung = run("plain");
         long token = endToken();
+        jobs.requestRun("plain").join();
+        eventually().until(() -> jobs.find("plain").orElseThrow().waitingFor() != null);
+        assertThat(STARTED).isEmpty();
 
-        run("plain").complete(null);
-        awaitOutcomes("plain", Outcome.INTERRUPTED, Outcome.SUCCEEDED);
-        hung.complete(null);
+        jobs.cancel("plain").join();
+        STARTED.take().complete(null);
 
-        eventually().until(() -> jobs.record("plain").runs().get(0).durationMillis() >= 0);
-        awaitOutcomes("plain", Outcome.INTERRUPTED, Outcome.SUCCEEDED);
+        awaitOutcomes("plain", Outcome.CANCELLED, Outcome.SUCCEEDED);
+        assertThat(hung).isNotDone();
         assertThat(token()).isEqualTo(token);
     }
 
     @Test
     @Tag("long")
-    void threeSuchRunsSuspendTheJobAndAreTheReasonForItsSkippedTimes() throws Exception {
+    void threeAbandonedRunsSuspendTheJobAndAreTheReasonForItsSkippedTimes() throws Exception {
         hangs = true;
         jobs.resume("frequent").join();
         for (int run = 0; run < JobTimeouts.MAX_ABANDONED; run++) {
             STARTED.take();
             endToken();
+            jobs.cancel("frequent").join();
         }
         long suspendedAt = System.currentTimeMillis();
 

@@ -19,6 +19,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -620,7 +621,7 @@ class JobSimulationTests {
     private void injectFault(Random random, List<SimulatedNode> nodes) {
         int chosen = random.nextInt(nodes.size());
         SimulatedNode node = nodes.get(chosen);
-        switch (random.nextInt(7)) {
+        switch (random.nextInt(9)) {
             case 0 -> {
                 cluster.crash(node);
                 nodes.set(chosen, faultyNode(random, nodes));
@@ -628,6 +629,8 @@ class JobSimulationTests {
             case 1 -> node.frozen = !node.frozen;
             case 2 -> node.drain();
             case 3 -> cluster.loseLeader();
+            case 4 -> Optional.ofNullable(cluster.leader).ifPresent(SimulatedNode::suspend);
+            case 5 -> Optional.ofNullable(cluster.leader).ifPresent(SimulatedNode::resume);
             default -> {
                 node.frozen = false;
                 cluster.elect(node);

@@ -451,7 +451,7 @@ class JobTimingTests {
     }
 
     @Test
-    void aRunThatOutlivesALostLeaseDoesNotBlockItsOwnNode() {
+    void aRunThatOutlivesALostLeaseIsWaitedForOnItsOwnNode() {
         start(node -> {
             node.work = () -> assertThat(CallObserver.CURRENT.get().admit()).isTrue();
             return node.fixedDelay(Duration.ofSeconds(20));
@@ -462,7 +462,7 @@ class JobTimingTests {
         cluster.elect(first);
         cluster.pass("60s");
 
-        assertThat(cluster.starts()).hasSize(2);
+        assertThat(cluster.starts()).hasSize(1);
     }
 
     @Test
@@ -475,7 +475,7 @@ class JobTimingTests {
         cluster.loseLeader();
         cluster.pass("5s");
 
-        assertThat(output).containsOnlyOnce("can overlap the next leader's run").contains("fenced = true");
+        assertThat(output).containsOnlyOnce("continues after its token").contains("cancel-job");
     }
 
     @ParameterizedTest

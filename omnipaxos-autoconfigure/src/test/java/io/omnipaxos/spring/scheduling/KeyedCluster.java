@@ -11,6 +11,7 @@ import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import java.lang.reflect.Proxy;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -163,6 +165,7 @@ final class KeyedCluster {
         private final Queue<Runnable> background = new ArrayDeque<>();
         private final Queue<Runnable> pool = new ArrayDeque<>();
         private boolean hasSession = true;
+        private boolean suspended;
         private int held;
         private int busyThreads;
 
@@ -180,7 +183,8 @@ final class KeyedCluster {
                             CompletableFuture.completedFuture(true),
                             cluster.tick,
                             cluster.gracePeriod,
-                            new NodeDirectory(process.pid, "node", "", 0)),
+                            new NodeDirectory(process.pid, "node", "", 0),
+                            pid -> false),
                     process,
                     stub(Leaderships.class, this::names, DynamicNames.class));
             jobs.events().sendTo(events::add);
@@ -198,7 +202,7 @@ final class KeyedCluster {
             this.runner = jobs.addKeyed(new KeyedDeclaration(
                     JOB,
                     options,
-                    Duration.ZERO,
+                    Objects.requireNonNullElse(options.getTimeout(), Duration.ZERO),
                     maxKeys,
                     Duration.ofMinutes(1),
                     true,
@@ -305,6 +309,17 @@ final class KeyedCluster {
             assignNames();
         }
 
+        /** The session's lease lapses or returns, and its names stay. */
+        void setSuspended(boolean lapsed) {
+            suspended = lapsed;
+            holders.forEach((name, holder) -> {
+                if (holder.node == this) {
+                    holder.publish();
+                    watchers.forEach(watcher -> watcher.accept(name));
+                }
+            });
+        }
+
         void crash() {
             freeze();
             cluster.crash(process);
@@ -354,6 +369,12 @@ final class KeyedCluster {
                             .map(holder -> new Leader(holder.node.process.pid, holder.ballot));
                 case "isLeader" -> admissions.usableLease() != null;
                 case "holdsLease" -> holds((long) arguments[0]);
+                case "leaseState" ->
+                    holds((long) arguments[0])
+                            ? LeaseState.HELD
+                            : holders.get(name) == this && ballot.n() == (long) arguments[0]
+                                    ? LeaseState.SUSPENDED
+                                    : LeaseState.ENDED;
                 case "admit" -> admissions.admit();
                 default -> throw new UnsupportedOperationException(method);
             });
@@ -366,7 +387,11 @@ final class KeyedCluster {
 
         private void lead() {
             ballot = new Ballot(1, ++token, 0, node.process.pid);
-            admissions.publish(new Lease(ballot, token, NOW, Long.MAX_VALUE / 2));
+            publish();
+        }
+
+        private void publish() {
+            admissions.publish(node.suspended ? null : new Lease(ballot, ballot.n(), NOW, Long.MAX_VALUE / 2));
         }
 
         @Override

@@ -142,8 +142,14 @@ class KeyedJobFaultTests {
                     returnWithStaleList(node);
                 }
             }
-            default -> {}
+            default -> suspend(node);
         }
+    }
+
+    private void suspend(Node node) {
+        node.setSuspended(true);
+        keys.cluster.pass(Duration.ofSeconds(random.nextInt(30)));
+        node.setSuspended(false);
     }
 
     /** The node is away for about the removal delay, and still lists an instant that has left the table in the meantime. */

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.spring.LeaderOnly;
@@ -95,6 +96,10 @@ class KeyedJobsTests {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> keyedJobs.declare("a/b", List::of, run -> {}))
                     .withMessageContaining("is invalid");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> keyedJobs.declare(
+                            "waits", KeyedJobOptions.defaults().waitForUnfinished(), List::of, run -> {}))
+                    .withMessageContaining("but no timeout");
         });
     }
 

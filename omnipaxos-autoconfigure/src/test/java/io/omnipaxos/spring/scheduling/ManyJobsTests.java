@@ -73,7 +73,8 @@ class ManyJobsTests {
                         new CompletableFuture<>(),
                         Duration.ofHours(1),
                         cluster.gracePeriod,
-                        new NodeDirectory(1, "node", "", 0)),
+                        new NodeDirectory(1, "node", "", 0),
+                        pid -> false),
                 node,
                 noNames)) {
             jobs.add(

@@ -13,7 +13,9 @@ import io.omnipaxos.statemachine.StateMachine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Nodes with real jobs and real records, in virtual time and on one thread. A run takes time by calling {@link #pass}. */
 final class SimulatedCluster {
@@ -22,6 +24,10 @@ final class SimulatedCluster {
 
     final JobService records = new JobService();
     final List<Started> started = new ArrayList<>();
+
+    /** The pids of the nodes that others see responding. */
+    final Set<Long> inContact = new HashSet<>();
+
     final Duration tick;
     Duration gracePeriod = Duration.ofMinutes(1);
     int featureLevel = 2;

@@ -12,6 +12,7 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.Committed;
@@ -81,6 +82,7 @@ final class SimulatedNode implements Leadership {
     private final List<Runnable> stalledCommands = new ArrayList<>();
     private final TaskScheduler scheduler = newScheduler();
     private Ballot ballot = Ballot.NONE;
+    private boolean suspended;
 
     private final Clock clock = new Clock() {
         @Override
@@ -117,7 +119,8 @@ final class SimulatedNode implements Leadership {
                         CompletableFuture.completedFuture(true),
                         cluster.tick,
                         cluster.gracePeriod,
-                        new NodeDirectory(0, NAME, "", 0)),
+                        new NodeDirectory(0, NAME, "", 0),
+                        other -> other != pid && cluster.inContact.contains(other)),
                 this,
                 stub(Leaderships.class, (method, arguments) -> method.equals("get") ? name() : cluster.names()));
     }
@@ -128,6 +131,7 @@ final class SimulatedNode implements Leadership {
             case "leader" -> Optional.ofNullable(cluster.holder).map(node -> new Leader(node.pid, node.ballot));
             case "isLeader" -> isLeader();
             case "holdsLease" -> holdsLease((long) arguments[0]);
+            case "leaseState" -> leaseState((long) arguments[0]);
             case "admit" -> admit();
             case "leaseRemaining" -> leaseRemaining();
             default -> throw new UnsupportedOperationException(method);
@@ -285,7 +289,7 @@ final class SimulatedNode implements Leadership {
     }
 
     private CompletableFuture<Committed> append(byte[] command) {
-        Fault fault = faults.get();
+        Fault fault = suspended ? Fault.LOST : faults.get();
         if (fault == Fault.STALLED) {
             CompletableFuture<Committed> committed = new CompletableFuture<>();
             stalledCommands.add(() -> committed.complete(new Committed(1, cluster.apply(command))));
@@ -319,6 +323,7 @@ final class SimulatedNode implements Leadership {
     }
 
     void lead(long token) {
+        suspended = false;
         ballot = new Ballot(1, token, 0, pid);
         admissions.publish(new Lease(ballot, token, NOW, Long.MAX_VALUE / 2));
     }
@@ -329,7 +334,21 @@ final class SimulatedNode implements Leadership {
         return admissions.drained(ballot);
     }
 
+    /** The lease lapses in an outage that all nodes share. */
+    void suspend() {
+        loseLease();
+        suspended = true;
+    }
+
+    /** Has no effect if the token has ended meanwhile. */
+    void resume() {
+        if (suspended) {
+            lead(ballot.n());
+        }
+    }
+
     void loseLease() {
+        suspended = false;
         admissions.publish(null);
     }
 
@@ -365,6 +384,14 @@ final class SimulatedNode implements Leadership {
     public boolean holdsLease(long token) {
         Lease lease = admissions.heldLease();
         return lease != null && lease.fencingToken() == token;
+    }
+
+    @Override
+    public LeaseState leaseState(long token) {
+        if (holdsLease(token)) {
+            return LeaseState.HELD;
+        }
+        return suspended && token == ballot.n() ? LeaseState.SUSPENDED : LeaseState.ENDED;
     }
 
     @Override

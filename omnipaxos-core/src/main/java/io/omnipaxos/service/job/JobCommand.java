@@ -27,7 +27,21 @@ public sealed interface JobCommand {
     record Declared(String key, boolean cron, long cursor, boolean reset) {}
 
     /** Claims a run. For a scheduled one, the cursor must be at {@code from} and moves to {@code to}. */
-    record Start(Turn turn, Claim claim, long from, long to) implements JobCommand {}
+    record Start(Turn turn, Claim claim, long from, long to) implements JobCommand {
+
+        /**
+         * Creates the report that a run is still at work after its token has ended. Every release refuses this command, because it has no
+         * turn. So it changes no record, however late it arrives.
+         */
+        public static Start signOfLife(RunRecord run) {
+            return new Start(Turn.NONE, run.claim(), run.id().token(), run.id().sequence());
+        }
+
+        /** Returns the run of a {@linkplain #signOfLife sign of life}, or null for a claim. */
+        public @Nullable RunRecord livingRun() {
+            return turn.equals(Turn.NONE) ? RunRecord.running(new Turn(from, to), claim) : null;
+        }
+    }
 
     /** Undoes a claim whose run surely did not start, and moves its schedule's cursor back. */
     record Return(Turn turn, Turn run, long cursor) implements JobCommand {}

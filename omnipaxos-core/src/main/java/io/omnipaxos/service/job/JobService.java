@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The records of all jobs, as far as this node has applied the log. Reads are thread-safe. */
@@ -36,6 +37,8 @@ public final class JobService implements Service {
 
     private volatile long leaderToken;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    private final List<BiConsumer<String, JobCommand>> commandListeners = new CopyOnWriteArrayList<>();
 
     private record Listener(Consumer<String> changed, Runnable replaced) {}
 
@@ -73,6 +76,11 @@ public final class JobService implements Service {
      */
     public void addListener(Consumer<String> changed, Runnable replaced) {
         listeners.add(new Listener(changed, replaced));
+    }
+
+    /** As {@link #addListener}, for each command and the name of its job, whether it is accepted or refused. */
+    public void addCommandListener(BiConsumer<String, JobCommand> listener) {
+        commandListeners.add(listener);
     }
 
     private void replace(SortedMap<String, JobRecord> records) {
@@ -142,6 +150,7 @@ public final class JobService implements Service {
         }
 
         private boolean apply(String job, JobCommand command) {
+            commandListeners.forEach(listener -> listener.accept(job, command));
             JobRecord next = JobRules.apply(record(job), command, level);
             if (next == null) {
                 return false;

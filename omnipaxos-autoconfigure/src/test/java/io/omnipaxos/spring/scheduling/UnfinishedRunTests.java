@@ -1,0 +1,401 @@
+package io.omnipaxos.spring.scheduling;
+
+import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.JobService;
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.spring.Share;
+import io.omnipaxos.spring.actuate.JobDescription;
+import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A job that runs each minute, whose first run, at 00:01:00, meets an outage or loses its token. */
+class UnfinishedRunTests {
+
+    private SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:50Z", Duration.ofMillis(500));
+    private final List<JobStatus> seen = new ArrayList<>();
+    private SimulatedNode first;
+    private SimulatedNode second;
+    private SimulatedNode third;
+
+    @Test
+    void aRunContinuesThroughASuspensionWithItsToken() {
+        start(false, true);
+
+        duringFirstRun(() -> {
+            first.suspend();
+            cluster.pass("30s");
+            first.resume();
+            cluster.pass("60s");
+        });
+
+        assertThat(cluster.times()).containsExactly("00:01:00");
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
+        assertThat(cluster.renewals).isZero();
+    }
+
+    @Test
+    void aResultFromASuspensionIsRecordedAfterItAndATimeDuringItRunsLate() {
+        start(false, true);
+
+        duringFirstRun(() -> {
+            first.suspend();
+            cluster.pass("5s");
+        });
+        cluster.pass("70s");
+        first.resume();
+        cluster.pass("5s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:02:00");
+        assertThat(cluster.starts().get(1)).isEqualTo("00:02:15");
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void aRunThatFailsDuringASuspensionKeepsItsResult() {
+        start(false, false);
+
+        failDuringSuspension();
+
+        assertThat(outcomes()).containsExactly(Outcome.FAILED);
+    }
+
+    @Test
+    void aJobWithRerunsRepeatsARunThatFailsDuringASuspension() {
+        start(false, true);
+
+        failDuringSuspension();
+
+        assertThat(outcomes()).containsExactly(Outcome.INTERRUPTED, Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void aNodeWithANewTokenWaitsForItsOwnRun() {
+        start(false, true);
+
+        duringFirstRun(() -> {
+            cluster.elect(first);
+            cluster.pass("100s");
+            look(first);
+        });
+        cluster.pass("30s");
+
+        assertThat(seen.get(0).runs()).extracting(RunRecord::outcome).containsExactly(Outcome.RUNNING);
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:03:00");
+    }
+
+    @Test
+    void aSuccessorWaitsForARunWhoseNodeIsInContactAndSkipsTheTimesDuringIt() {
+        start(false, true);
+        cluster.inContact.add(first.pid);
+
+        duringFirstRun(() -> {
+            first.faults = () -> Fault.LOST;
+            cluster.elect(second);
+            cluster.pass("2s");
+            first.faults = () -> Fault.NONE;
+            cluster.pass("150s");
+            look(third);
+        });
+        cluster.pass("40s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:04:00");
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.SUCCEEDED);
+        assertThat(cluster.record().passedTimes())
+                .extracting(PassedTimes::reason)
+                .containsOnly(PassedTimes.Reason.PREVIOUS_RUN);
+        assertThat(seen.get(0).waitingFor()).isEqualTo(new JobWait(first.pid, SimulatedNode.NAME, true, null));
+    }
+
+    @Test
+    void aNodeInContactThatReportsNothingIsWaitedForOnlyBriefly() {
+        start(false, true);
+        cluster.inContact.add(first.pid);
+
+        duringFirstRun(this::crashFirst);
+        cluster.pass("10s");
+
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:01:05");
+    }
+
+    @Test
+    void aRunThatReturnsFromAPauseHoldsBackFurtherRunsUntilAnOperatorCancelsIt() {
+        start(false, false);
+
+        duringFirstRun(() -> {
+            first.disconnect();
+            cluster.elect(second);
+            cluster.pass("20s");
+            reconnectFirst();
+            cluster.pass("60s");
+            look(second);
+            third.jobs.cancel(JOB).join();
+            cluster.pass("5s");
+            look(second);
+        });
+        cluster.pass("40s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:03:00");
+        assertThat(seen.get(0).runs()).extracting(RunRecord::outcome).containsExactly(Outcome.RUNNING);
+        assertThat(seen.get(1).runs()).extracting(RunRecord::outcome).containsExactly(Outcome.CANCELLED);
+    }
+
+    @Test
+    void aRunWithoutARecordIsWaitedForOnOtherNodesOnceItReports() {
+        cluster.featureLevel = 3;
+        first = cluster.node().fixedDelay(Duration.ofSeconds(5));
+        second = cluster.node().fixedDelay(Duration.ofSeconds(5));
+        cluster.elect(first);
+
+        duringFirstRun(() -> {
+            cluster.loseLeader();
+            cluster.pass("1s");
+            cluster.elect(second);
+            cluster.pass("60s");
+            look(second);
+        });
+        assertThat(cluster.started).hasSize(1);
+        cluster.pass("15s");
+
+        assertThat(seen.get(0).waitingFor()).isEqualTo(new JobWait(first.pid, SimulatedNode.NAME, true, null));
+        assertThat(cluster.started).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void aLateSignOfLifeChangesNothing() {
+        start(false, true);
+        cluster.pass("20s");
+        JobRecord before = cluster.record();
+
+        boolean accepted = JobService.append(
+                        first.log,
+                        JOB,
+                        JobCommand.Start.signOfLife(before.runs().get(0)))
+                .join();
+
+        assertThat(accepted).isFalse();
+        assertThat(cluster.record()).isEqualTo(before);
+    }
+
+    @Test
+    void byDefaultTheSuccessorOfASilentNodeDoesNotWait() {
+        start(false, true);
+
+        duringFirstRun(this::crashFirst);
+        cluster.pass("10s");
+
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:01:00");
+    }
+
+    @Test
+    void withTheAttributeNothingStartsUntilTheTimeoutAndNoNodeRaisesAnAlarm() {
+        start(true, true);
+
+        duringFirstRun(this::crashFirst);
+        second.jobs.requestRun(JOB).join();
+        cluster.pass("9m");
+        look(second);
+        look(third);
+        cluster.pass("70s");
+
+        assertThat(seen).allSatisfy(status -> {
+            assertThat(status.problem()).isNull();
+            assertThat(status.overdue()).isZero();
+            assertThat(JobDescription.of(status).waitingFor())
+                    .isEqualTo(new JobDescription.WaitDescription(
+                            first.pid, SimulatedNode.NAME, false, "2027-01-01T00:11:00Z"));
+        });
+        assertThat(cluster.started.get(1).scheduled()).isEqualTo(Instant.parse("2027-01-01T00:01:00Z"));
+        assertThat(cluster.starts().get(1)).isEqualTo("00:11:00");
+    }
+
+    @Test
+    void withTheAttributeAPausedRunFinishesAlone() {
+        start(true, true);
+
+        duringFirstRun(() -> {
+            first.disconnect();
+            cluster.elect(second);
+            cluster.pass("90s");
+            reconnectFirst();
+            cluster.pass("2s");
+        });
+        cluster.pass("40s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:03:00");
+        assertThat(cluster.record().totals().interrupted()).isZero();
+    }
+
+    @Test
+    void anOperatorEndsTheWaitForASilentNode() {
+        start(true, false);
+        duringFirstRun(this::crashFirst);
+        cluster.pass("70s");
+
+        third.jobs.cancel(JOB).join();
+        cluster.pass("2s");
+
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:02:10");
+        assertThat(third.jobs.find(JOB).orElseThrow().waitingFor()).isNull();
+    }
+
+    @Test
+    void aKeyContinuesThroughASuspension() {
+        KeyedCluster keys = keyedJob(KeyedJobOptions.defaults().rerunInterrupted());
+        KeyedCluster.Node holder = keys.holder("key");
+        holder.work = key -> {
+            holder.setSuspended(true);
+            keys.pass("20s");
+            holder.setSuspended(false);
+            keys.pass("20s");
+        };
+
+        keys.pass("100s");
+
+        assertThat(keys.record("key").runs()).extracting(RunRecord::outcome).containsExactly(Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void withTheOptionTheNextHolderOfAKeyWaitsUntilTheTimeout() {
+        KeyedCluster keys = keyedJob(KeyedJobOptions.defaults()
+                .rerunInterrupted()
+                .waitForUnfinished()
+                .timeout(Duration.ofSeconds(40)));
+        KeyedCluster.Node holder = keys.holder("key");
+        holder.work = key -> holder.crash();
+
+        keys.pass("80s");
+        JobWait wait = keys.holder("key").status("key").waitingFor();
+        keys.pass("25s");
+
+        assertThat(wait)
+                .isEqualTo(new JobWait(holder.process.pid, "node", false, Instant.parse("2027-01-01T00:01:40Z")));
+        assertThat(keys.started)
+                .extracting(run -> run.at().toString())
+                .containsExactly("2027-01-01T00:01:00Z", "2027-01-01T00:01:40Z");
+    }
+
+    /** Tokens end while runs continue, and nodes stay silent for less than the timeout. */
+    @Test
+    @Tag("share")
+    void withTheAttributeNoRunsOverlapUnderRandomOutagesAndPauses() {
+        for (int seed = 0; seed < Share.of(20); seed++) {
+            Random random = new Random(seed);
+            cluster = new SimulatedCluster("2027-01-01T00:00:50Z", Duration.ofMillis(500));
+            start(true, true);
+            List<SimulatedNode> nodes = List.of(first, second, third);
+            AtomicInteger atWork = new AtomicInteger();
+            AtomicInteger most = new AtomicInteger();
+            for (SimulatedNode node : nodes) {
+                node.work = () -> {
+                    if (most.accumulateAndGet(atWork.incrementAndGet(), Math::max) == 1) {
+                        disturb(random, nodes);
+                        disturb(random, nodes);
+                    }
+                    atWork.decrementAndGet();
+                };
+            }
+            for (int round = 0; round < 8; round++) {
+                disturb(random, nodes);
+            }
+
+            assertThat(most).as("seed %d", seed).hasValue(1);
+            assertThat(cluster.times()).as("seed %d", seed).doesNotHaveDuplicates();
+        }
+    }
+
+    private void disturb(Random random, List<SimulatedNode> nodes) {
+        SimulatedNode leader = cluster.leader;
+        Duration length = Duration.ofSeconds(random.nextInt(90));
+        SimulatedNode next = nodes.get(random.nextInt(nodes.size()));
+        if (random.nextBoolean()) {
+            leader.suspend();
+            cluster.pass(length);
+            leader.resume();
+        } else if (!next.frozen && !leader.frozen) {
+            leader.frozen = next != leader;
+            cluster.elect(next);
+            cluster.pass(length);
+            leader.frozen = false;
+        }
+        cluster.pass("2s");
+    }
+
+    private static KeyedCluster keyedJob(KeyedJobOptions options) {
+        KeyedCluster keys = new KeyedCluster(Duration.ofMillis(500));
+        keys.options = options.refreshInterval(Duration.ofSeconds(5));
+        keys.put(JobKey.cron("key", "0 1 * * * *", ZoneOffset.UTC));
+        keys.node();
+        keys.node();
+        keys.pass("5s");
+        return keys;
+    }
+
+    private void start(boolean waits, boolean reruns) {
+        cluster.featureLevel = 3;
+        first = node(waits, reruns);
+        second = node(waits, reruns);
+        third = node(waits, reruns);
+        cluster.elect(first);
+    }
+
+    private SimulatedNode node(boolean waits, boolean reruns) {
+        SimulatedNode node = cluster.node();
+        node.options = new JobOptions(
+                JOB, "", false, reruns, Duration.ofMinutes(waits ? 10 : 0), waits, JobScope.Annotated.INSTANCE);
+        return node.cron("0 * * * * *");
+    }
+
+    /** Returns when that run has ended. */
+    private void duringFirstRun(Runnable events) {
+        first.work = () -> {
+            first.work = () -> {};
+            events.run();
+        };
+        while (cluster.started.isEmpty()) {
+            cluster.pass(cluster.tick);
+        }
+    }
+
+    private void failDuringSuspension() {
+        duringFirstRun(() -> {
+            first.suspend();
+            cluster.pass("5s");
+            throw new IllegalStateException("failed");
+        });
+        cluster.pass("20s");
+        first.resume();
+        cluster.pass("5s");
+    }
+
+    private void crashFirst() {
+        cluster.crash(first);
+        cluster.elect(second);
+    }
+
+    private void reconnectFirst() {
+        first.frozen = false;
+        first.faults = () -> Fault.NONE;
+    }
+
+    private void look(SimulatedNode node) {
+        seen.add(node.jobs.find(JOB).orElseThrow());
+    }
+
+    private List<Outcome> outcomes() {
+        return cluster.record().runs().stream().map(RunRecord::outcome).toList();
+    }
+}
