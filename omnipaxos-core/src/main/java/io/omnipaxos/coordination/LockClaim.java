@@ -1,5 +1,6 @@
 package io.omnipaxos.coordination;
 
+import io.omnipaxos.internal.tenure.SessionBound;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.LeaseState;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * One request for a lock in the log, from its first command until the table no longer has it. Except for the methods of
  * {@link FencedLock}, used under the monitor.
  */
-final class LockClaim implements FencedLock {
+final class LockClaim implements FencedLock, SessionBound {
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
@@ -32,6 +33,7 @@ final class LockClaim implements FencedLock {
 
     private volatile State state = State.REQUESTED;
     private volatile long token;
+    private volatile boolean lostWithSession;
 
     /** Whether {@link #isHeld()} has returned false. */
     private volatile boolean denied;
@@ -98,6 +100,7 @@ final class LockClaim implements FencedLock {
             locks.finish(caller, this);
         } else if (state == State.HELD && granted != token) {
             // Only a log that has lost entries takes a lock away from an open session.
+            lostWithSession = true;
             abandon();
         } else if (state == State.RELEASING && granted == 0) {
             answerRelease(true);
@@ -153,6 +156,7 @@ final class LockClaim implements FencedLock {
     Locks.@Nullable Call sessionEnded() {
         Locks.Call caller = call;
         call = null;
+        lostWithSession |= state == State.HELD;
         answerRelease(false);
         if (released != null) {
             locks.orphans.add(key, token, keepUntilMillis);
@@ -233,6 +237,11 @@ final class LockClaim implements FencedLock {
             return LeaseState.ENDED;
         }
         return leased ? LeaseState.HELD : LeaseState.SUSPENDED;
+    }
+
+    @Override
+    public boolean wasLostWithSession() {
+        return lostWithSession;
     }
 
     @Override

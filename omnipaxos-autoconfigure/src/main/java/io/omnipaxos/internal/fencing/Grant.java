@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
@@ -106,7 +107,11 @@ final class Grant {
 
     /** Waits while the grant is suspended, and returns whether it is held. */
     boolean awaitResumption() {
-        return Suspensions.await(() -> isStopped() ? LeaseState.ENDED : state()) == LeaseState.HELD;
+        LeaseState state = Suspensions.await(() -> isStopped() ? LeaseState.ENDED : state());
+        if (state == LeaseState.SUSPENDED) {
+            WorkContext.current().values(StopListener.class).forEach(StopListener::toldToStop);
+        }
+        return state == LeaseState.HELD;
     }
 
     /** The call of a lock has ended, so tasks that inherited the grant can begin no more transactions. */

@@ -1,9 +1,13 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.leadership.WorkContext;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -12,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the messages of one listener container as leader-only work. A message counts as delivered only if the lease was held
- * from the start of the delivery to its end; any other message is returned to the broker.
+ * Delivers the messages of one listener container as leader-only work. A message counts as delivered only if the lease is held
+ * at the end of the delivery, and the listener was not refused for lack of it; any other message is returned to the broker.
  *
  * <p>A message is returned only after its container has stopped fetching. Otherwise the broker would redeliver it to this node
  * at once, and soon reach its delivery limit.
@@ -53,16 +57,20 @@ final class MessageGate {
         Leadership leadership = group.leadership();
         Admission admission = admit(leadership);
         long token = admission.fencingToken();
+        // The lease can resume after a call of the listener was refused.
+        AtomicBoolean wasRefused = new AtomicBoolean();
+        StopListener refusals = () -> wasRefused.compareAndSet(false, leadership.leaseState(token) != LeaseState.HELD);
         try (admission;
-                Admission.Scope scope = admission.bind()) {
+                Admission.Scope scope = admission.bind();
+                Admission.Scope ofRefusals = new WorkContext.Key<StopListener>().bind(refusals)) {
             try {
                 Object result = delivery.run();
                 // An error handler may have swallowed the rejection of the call or of a fenced write.
-                if (leadership.holdsLease(token)) {
+                if (leadership.holdsLease(token) && !wasRefused.get()) {
                     return result;
                 }
             } catch (Throwable failure) {
-                if (leadership.holdsLease(token)) {
+                if (leadership.holdsLease(token) && !wasRefused.get()) {
                     throw failure;
                 }
                 LOGGER.debug("A listener failed after the lease was lost", failure);

@@ -1,9 +1,11 @@
 package io.omnipaxos.spring.scope;
 
+import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.leadership.WorkContext;
@@ -211,7 +213,14 @@ public final class TenureScope implements Scope, DisposableBean {
                             + " cannot use it: its keys run on all nodes. Make the bean a singleton, or create the object in the handler");
         }
         TenureScope scope = scopeOfCaller();
-        return scope.of(scope.tokenOfWork(name), name);
+        long token = scope.tokenOfWork(name);
+        // Work that has outlasted its beans in an outage gets new ones after the resumption.
+        Suspensions.await(() -> scope.lacksBeans(token) ? scope.leadership().leaseState(token) : LeaseState.HELD);
+        return scope.of(token, name);
+    }
+
+    private synchronized boolean lacksBeans(long token) {
+        return token <= lastEnded && entries.stream().noneMatch(entry -> entry.token == token);
     }
 
     /** The innermost leadership that the thread works for, or else the one whose callback it runs. */

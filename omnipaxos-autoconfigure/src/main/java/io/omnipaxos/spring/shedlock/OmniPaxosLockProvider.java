@@ -24,7 +24,8 @@ import org.springframework.context.SmartLifecycle;
  * for all of {@code lockAtMostFor}, as with other providers. At shutdown, the node waits for running jobs to unlock;
  * the lifecycle methods of this class have no effect on locks.
  *
- * <p>An extension replaces both limits, and fails once the lock has expired or the session is lost. An expired lock
+ * <p>An extension replaces both limits, and fails once the lock has expired or the session is lost. It throws
+ * {@link LockException} while the log is unavailable, and the lock then stays valid. An expired lock
  * becomes free one write after its limit, because its holder releases it through the log. ShedLock's {@code
  * ClockProvider} is ignored.
  */
@@ -115,7 +116,7 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
 
         @Override
         protected void doUnlock() {
-            // Has no effect if the lock has expired, so the next holder is not disturbed.
+            // Also frees the key after a lost session, but has no effect on a later holder.
             Duration atLeast = lockConfiguration.getLockAtLeastFor();
             lock.keepUntil(atLeast.isZero() ? Instant.EPOCH : since.plus(atLeast))
                     .join();
@@ -135,8 +136,13 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
                             .join()) {
                 return Optional.of(next);
             }
-            // The job may still be running, but can no longer unlock.
-            lock.releaseAfter(remaining());
+            if (lock.releaseAfter(remaining())) {
+                // After an empty result, the job could no longer unlock.
+                throw new LockException(
+                        LockException.Reason.UNAVAILABLE,
+                        "Lock '" + lockConfiguration.getName() + "' was not extended: the log is unavailable",
+                        null);
+            }
             return Optional.empty();
         }
 

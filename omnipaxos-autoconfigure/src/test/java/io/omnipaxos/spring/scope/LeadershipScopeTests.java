@@ -83,6 +83,23 @@ class LeadershipScopeTests {
         });
     }
 
+    @Test
+    void workThatHasOutlastedItsBeanWaitsForTheResumption() {
+        told.run(context -> {
+            FakeLeadership leadership = context.getBean(FakeLeadership.class);
+            elect(context, 5);
+            worker(context).run(() -> {
+                context.getBean(Counter.class).next();
+                revoke(context, 5);
+                end(context, 5);
+                leadership.suspend(5, () -> leadership.lead(5));
+                context.getBean(Counter.class).next();
+            });
+
+            assertThat(worker(context).count()).isEqualTo(2);
+        });
+    }
+
     /** What is told of changes may be slow, and work begins as soon as the lease holds again. */
     @Test
     void workOfAResumedLeadershipBeginsBeforeItIsToldOfIt() {
