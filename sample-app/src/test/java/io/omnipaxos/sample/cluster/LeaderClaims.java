@@ -94,6 +94,21 @@ public final class LeaderClaims implements AutoCloseable {
         return Duration.ofNanos(longest);
     }
 
+    /** Returns the time from the last response with this token to the first request that was answered with a higher one. */
+    public Duration gapAfter(long token) {
+        long last = claims.stream()
+                .filter(claim -> claim.leading().token() == token)
+                .mapToLong(Claim::answeredAt)
+                .max()
+                .orElseThrow();
+        long next = claims.stream()
+                .filter(claim -> claim.leading().token() > token)
+                .mapToLong(Claim::askedAt)
+                .min()
+                .orElseThrow();
+        return Duration.ofNanos(next - last);
+    }
+
     public void assertNeverTwo() {
         await("a claim").atMost(Duration.ofMinutes(2)).until(() -> !claims.isEmpty());
         List<Claim> all = List.copyOf(claims);
