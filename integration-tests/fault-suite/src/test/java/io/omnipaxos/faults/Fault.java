@@ -155,7 +155,7 @@ enum Fault {
         }
     },
 
-    /** Replaces the leader's process with SIGTERM. Its runs outlast the drain timeout. */
+    /** Replaces the leader's process with SIGTERM. */
     DEPLOYMENT(EMBEDDED, POSTGRESQL, MARIADB) {
         @Override
         void inject(Run run) throws IOException {
@@ -192,6 +192,31 @@ enum Fault {
             server.stop();
             run.proceed(1.2, 1.7);
             server.start();
+        }
+    },
+
+    /** Crashes the primary, and promotes its synchronous standby after more than a lease. All nodes follow. */
+    DATABASE_FAILOVER(POSTGRESQL) {
+        @Override
+        void inject(Run run) {
+            PostgresDatabase database = run.cluster().postgres();
+            database.server().stop();
+            run.proceed(1.2, 1.7);
+            database.promoteStandby();
+            run.cluster().reconnect(run.cluster().nodes(), database.server().port());
+            database.removeFormerPrimary();
+            database.createStandby();
+        }
+    },
+
+    /** Holds back the data on the leader's links. In database mode, its work cannot reach the database either. */
+    CUT_OFF(EMBEDDED, POSTGRESQL, MARIADB) {
+        @Override
+        void inject(Run run) {
+            List<Relay> links = run.leader().links();
+            links.forEach(link -> link.cut(Relay.Fault.HANG));
+            run.proceed(1.5, 2);
+            links.forEach(Relay::mend);
         }
     },
 
@@ -399,7 +424,14 @@ enum Fault {
 
     /** Returns whether it is meant for runs with the application's work. */
     boolean strikesWork() {
-        return List.of(DEPLOYMENT, KILL_IN_RUN, PAUSE_IN_RUN, DATABASE_OUTAGE, SLOW_STATEMENT)
+        return List.of(
+                        DEPLOYMENT,
+                        KILL_IN_RUN,
+                        PAUSE_IN_RUN,
+                        DATABASE_OUTAGE,
+                        DATABASE_FAILOVER,
+                        CUT_OFF,
+                        SLOW_STATEMENT)
                 .contains(this);
     }
 
@@ -407,7 +439,7 @@ enum Fault {
     boolean suits(Job.Selection work) {
         return switch (work) {
             case NONE -> !strikesWork();
-            case GUIDES -> strikesWork() && this != SLOW_STATEMENT;
+            case GUIDES, COMPARISON -> strikesWork() && this != SLOW_STATEMENT;
             case ALL -> strikesWork();
         };
     }

@@ -63,7 +63,8 @@ class SettingsTests {
         Settings guides = Settings.of(Map.of("target", "mariadb", "work", "guides", "nodes", "2"));
 
         assertThat(guides.faults())
-                .containsExactly(Fault.DEPLOYMENT, Fault.KILL_IN_RUN, Fault.PAUSE_IN_RUN, Fault.DATABASE_OUTAGE);
+                .containsExactly(
+                        Fault.DEPLOYMENT, Fault.KILL_IN_RUN, Fault.PAUSE_IN_RUN, Fault.DATABASE_OUTAGE, Fault.CUT_OFF);
         assertThat(guides.toString()).endsWith("0s -Dfaults.work=GUIDES -Dfaults.nodes=2");
         assertThat(Settings.of(Map.of("target", "mariadb")).faults()).noneMatch(Fault::strikesWork);
     }

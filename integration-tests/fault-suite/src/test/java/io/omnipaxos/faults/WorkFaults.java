@@ -32,23 +32,44 @@ final class WorkFaults {
     }
 
     static void inject(Run run, Fault fault, Job.Selection work) throws IOException, SQLException {
-        // A busy machine skips times of the slowest job first.
-        Job target = work == Job.Selection.ALL ? Job.of(Variant.FENCED, Work.BATCH) : Job.SHOP_BILL;
-        long next = Work.currentTime() + Work.PERIOD;
-        Event begin = run.awaitEvent(
-                "a run begins",
-                System.nanoTime(),
-                event -> event.kind() == Kind.WORK_BEGIN
-                        && event.subject().equals(target.name())
-                        && event.value() >= next);
+        long time = work == Job.Selection.COMPARISON ? awaitComputations(run) : awaitRun(run, work);
         // The other jobs begin too, and write their first items.
         run.proceed(0.07);
-        run.recorder().record(Kind.WORK_STRUCK, fault.name(), begin.value());
+        run.recorder().record(Kind.WORK_STRUCK, fault.name(), time);
         fault.inject(run);
         Event due = due(run);
         if (openTransactionsEnd(run)) {
             awaitWork(run, due);
         }
+    }
+
+    private static long awaitRun(Run run, Job.Selection work) {
+        // A busy machine skips times of the slowest job first.
+        Job target = work == Job.Selection.ALL ? Job.of(Variant.FENCED, Work.BATCH) : Job.SHOP_BILL;
+        return awaitBegin(run, target, Work.currentTime() + Work.PERIOD, System.nanoTime());
+    }
+
+    /** Makes the computation of the next time long in all variants, and waits until one has begun. */
+    private static long awaitComputations(Run run) throws IOException {
+        while (true) {
+            long since = System.nanoTime();
+            long next = Work.currentTime() + Work.PERIOD;
+            Files.createFile(Jobs.computationRequest(run.cluster().directory(), next));
+            if (awaitBegin(run, Job.of(Variant.FENCED, Work.COMPUTES), next, since) == next) {
+                return next;
+            }
+        }
+    }
+
+    /** Waits until a job begins a time or a later one, and returns that time. */
+    private static long awaitBegin(Run run, Job job, long time, long since) {
+        return run.awaitEvent(
+                        "a run begins",
+                        since,
+                        event -> event.kind() == Kind.WORK_BEGIN
+                                && event.subject().equals(job.name())
+                                && event.value() >= time)
+                .value();
     }
 
     static void executeSlowStatements(Run run) throws IOException {

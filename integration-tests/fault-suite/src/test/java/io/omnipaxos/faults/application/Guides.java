@@ -1,33 +1,18 @@
 package io.omnipaxos.faults.application;
 
-import io.omnipaxos.faults.history.Recorder;
-import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The examples of the guides with real writes and a short period, and the beans that all work needs. */
+/** The examples of the guides with real writes and a short period. */
 @Configuration(proxyBeanMethods = false)
 @EnableAsync
 public class Guides {
-
-    @Bean
-    Ledger ledger(JdbcTemplate jdbc, Recorder recorder) {
-        return new Ledger(jdbc, recorder);
-    }
-
-    @Bean
-    OutcomeSampler outcomeSampler(
-            @Value("${" + Job.Selection.PROPERTY + "}") Job.Selection selection, JobService records, Ledger ledger) {
-        return new OutcomeSampler(selection.jobs(), records, ledger);
-    }
 
     @Bean
     Orders orders(Ledger ledger, ApplicationEventPublisher events) {

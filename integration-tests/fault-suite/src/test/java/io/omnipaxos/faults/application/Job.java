@@ -1,7 +1,9 @@
 package io.omnipaxos.faults.application;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,21 +22,34 @@ public record Job(String name, Variant variant, Work work) {
     public enum Selection {
         NONE,
         GUIDES,
-        ALL;
+        ALL,
+        /** The few jobs of the comparison with ShedLock. */
+        COMPARISON;
 
         public static final String PROPERTY = "node.work";
 
         public List<Job> jobs() {
             Stream<Job> guides = Stream.of(SHOP_BILL, SHOP_SHIP, BILLING_BILL);
-            Stream<Job> compared = Stream.of(Variant.FENCED, Variant.UNFENCED, Variant.SHEDLOCK)
-                    .flatMap(variant -> Stream.of(Work.values())
-                            .filter(work -> work != Work.BILL)
-                            .map(work -> of(variant, work)));
             return switch (this) {
                 case NONE -> List.of();
                 case GUIDES -> guides.toList();
-                case ALL -> Stream.concat(compared, guides).toList();
+                case ALL ->
+                    Stream.concat(
+                                    each(
+                                            EnumSet.of(Variant.FENCED, Variant.UNFENCED, Variant.SHEDLOCK),
+                                            EnumSet.complementOf(EnumSet.of(Work.COMPUTES, Work.BILL))),
+                                    guides)
+                            .toList();
+                case COMPARISON ->
+                    each(
+                                    EnumSet.complementOf(EnumSet.of(Variant.GUIDE)),
+                                    EnumSet.of(Work.DECLARES, Work.LOOP, Work.OUTBOX, Work.COMPUTES))
+                            .toList();
             };
+        }
+
+        private static Stream<Job> each(Set<Variant> variants, Set<Work> works) {
+            return variants.stream().flatMap(variant -> works.stream().map(work -> of(variant, work)));
         }
     }
 

@@ -2,7 +2,9 @@ package io.omnipaxos.faults.application;
 
 import io.omnipaxos.faults.history.Event.Kind;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,9 +20,12 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The scheduled {@link Work}. Each of the {@link Variants} adds only its annotations. */
-public abstract class Jobs {
+public class Jobs {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Jobs.class);
+
+    /** Longer than each pause and outage, and shorter than ShedLock's lock. */
+    private static final Duration COMPUTATION = Duration.ofSeconds(12);
 
     private final Variant variant;
     private final Ledger ledger;
@@ -45,6 +50,11 @@ public abstract class Jobs {
     /** The next run of the report deletes this file, and executes its slow statement. */
     public static Path slowStatementRequest(Path directory, Job report) {
         return directory.resolve(report.name() + ".slow");
+    }
+
+    /** While this file exists, each call of {@link #computes} for the time lasts long. */
+    public static Path computationRequest(Path directory, long time) {
+        return directory.resolve(time + ".compute");
     }
 
     @Scheduled(cron = Work.CRON)
@@ -200,6 +210,19 @@ public abstract class Jobs {
                 jdbc.execute(slowStatement);
             }
             ledger.insert(job, time, 0);
+        });
+    }
+
+    /** Only the {@link Comparison} schedules it. */
+    void computes() throws InterruptedException {
+        Job job = job(Work.COMPUTES);
+        ledger.perform(job, time -> {
+            if (ledger.items(job, time).isEmpty()) {
+                if (Files.exists(computationRequest(directory, time))) {
+                    Thread.sleep(COMPUTATION.toMillis());
+                }
+                transactions.executeWithoutResult(status -> ledger.insert(job, time, 0));
+            }
         });
     }
 

@@ -1,19 +1,16 @@
 package io.omnipaxos.faults.application;
 
-import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.locks.LockSupport;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
-import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
-import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -23,32 +20,13 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** The same work fenced, unfenced and under ShedLock. */
 @Configuration(proxyBeanMethods = false)
 @EnableResilientMethods(proxyTargetClass = true)
-@EnableSchedulerLock(defaultLockAtMostFor = Variants.LOCK_AT_MOST, defaultLockAtLeastFor = "2s", order = 0)
+@Import(ShedLockSetup.class)
 public class Variants {
-
-    /** Longer than a run plus the longest pause or outage, as ShedLock requires. */
-    static final String LOCK_AT_MOST = "PT15S";
 
     /** The library ends only fenced transactions at a job's timeout, so the controls set a transaction timeout. */
     private static final int TIMEOUT_SECONDS = 3;
 
     private static final String TIMEOUT = TIMEOUT_SECONDS + "s";
-    private static final Duration FOLLOWER_DELAY = Duration.ofMillis(400);
-
-    /** Followers ask later, so that ShedLock's runs are on the leader too, and meet the same faults. */
-    @Bean
-    LockProvider lockProvider(Ledger ledger, Leadership leadership) {
-        LockProvider provider = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
-                .withJdbcTemplate(ledger.jdbc())
-                .usingDbTime()
-                .build());
-        return configuration -> {
-            if (!leadership.isLeader()) {
-                LockSupport.parkNanos(FOLLOWER_DELAY.toNanos());
-            }
-            return provider.lock(configuration);
-        };
-    }
 
     @Bean
     FencedJobs fencedJobs(Ledger ledger, TransactionTemplate transactions, Environment environment) {
@@ -248,7 +226,10 @@ public class Variants {
                     .executeWithLock(
                             ship,
                             new LockConfiguration(
-                                    Instant.now(), "order-" + id, Duration.parse(LOCK_AT_MOST), Duration.ZERO));
+                                    Instant.now(),
+                                    "order-" + id,
+                                    Duration.parse(ShedLockSetup.LOCK_AT_MOST),
+                                    Duration.ZERO));
         }
     }
 }

@@ -27,6 +27,8 @@ public enum Work {
     OUTBOX,
     /** Locks a row. On request, it then executes a statement that outlasts its timeout. */
     REPORT,
+    /** Writes one item. On request, it first computes for longer than a fault lasts, without the database. */
+    COMPUTES,
     /** Is called on all nodes, and writes under a lock. An asynchronous after-commit listener writes the second item. */
     SHIP,
     /** The job of a guide. */
@@ -46,7 +48,7 @@ public enum Work {
     /** Returns the items that undisturbed work writes for a time. */
     public List<Integer> items(long time) {
         return switch (this) {
-            case REPORT -> List.of(0);
+            case REPORT, COMPUTES -> List.of(0);
             case SHIP -> List.of(0, 1);
             case LOOP, BATCH ->
                 IntStream.range(0, ITEMS)

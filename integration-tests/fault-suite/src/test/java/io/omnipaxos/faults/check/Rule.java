@@ -120,6 +120,15 @@ public enum Rule {
     /** Before the first fault, fenced and unfenced work have the same outcomes and rows. */
     FENCING_CHANGES_NO_RESULT(WorkRules::differences),
 
+    /**
+     * A database restart or failover that all nodes share changes no token of the leadership or a name, and no job
+     * runs beside itself. Checked only in the comparison, because a lease can expire under the load of other work.
+     */
+    OUTAGE_MOVES_NOTHING(Outages::changes),
+
+    /** A job with {@code waitForUnfinished} does not begin while an earlier call is within its timeout. */
+    UNFINISHED_RUN_AWAITED(WorkRules::earlySuccessors),
+
     /** Each transaction that is open on the server after a fault ends within 60 s. */
     NO_SESSION_LEFT(history -> history.of(Kind.SESSION_LEFT)
             .map(session -> new Violation("a server session has kept its transaction", session))),

@@ -8,6 +8,7 @@ import io.omnipaxos.faults.application.Work;
 import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.History;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -23,6 +24,7 @@ final class WorkHistory {
     private final List<Job> jobs;
     private final List<Event> faults;
     private final Map<String, TreeMap<Long, List<Event>>> events;
+    private final Map<String, Long> lastSigns = new HashMap<>();
 
     WorkHistory(History history) {
         this.history = history;
@@ -53,6 +55,27 @@ final class WorkHistory {
     /** Returns the times for which the job has any event or row. */
     Stream<WorkTime> times(Job job) {
         return eventsOf(job).keySet().stream().map(time -> at(job, time));
+    }
+
+    List<Call> calls(Job job) {
+        return times(job)
+                .flatMap(time -> time.of(Kind.WORK_BEGIN)
+                        .map(begin -> time.ends()
+                                .filter(end -> end.start() == begin.start())
+                                .map(end -> new Call(begin, end.end(), end.kind() == Kind.WORK_RETURNED))
+                                .findFirst()
+                                .orElseGet(() -> new Call(begin, lastSign(begin.source()), false))))
+                .toList();
+    }
+
+    private long lastSign(String source) {
+        return lastSigns.computeIfAbsent(
+                source,
+                key -> history.events().stream()
+                        .filter(event -> event.source().equals(source))
+                        .mapToLong(Event::end)
+                        .max()
+                        .orElseThrow());
     }
 
     /** Returns each time from the first that all jobs have after their warm-up, up to the last recovery. */

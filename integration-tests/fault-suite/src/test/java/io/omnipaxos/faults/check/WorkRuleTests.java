@@ -10,6 +10,7 @@ import io.omnipaxos.faults.application.Drop;
 import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.application.Variant;
 import io.omnipaxos.faults.application.Work;
+import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.History;
@@ -195,10 +196,10 @@ class WorkRuleTests {
 
         assertThat(new WorkTable(history()).toString())
                 .contains(
-                        "| none | fenced | 11 | 0 | 0 | 0 |  |",
-                        "| pause-in-run | fenced | 11 | 0 | 0 | 0 | 5.0 / 5.0 |",
-                        "| pause-in-run | unfenced | 11 | 0 | 1 | 1 | 5.0 / 5.0 |",
-                        "| pause-in-run | shedlock | 11 | 1 | 0 | 0 | 5.0 / 9.0 |",
+                        "| none | fenced | 11 | 0 | 0 | 0 | 0 | 0 |  |",
+                        "| pause-in-run | fenced | 11 | 0 | 0 | 0 | 0 | 0 | 5.0 / 5.0 |",
+                        "| pause-in-run | unfenced | 11 | 0 | 0 | 1 | 0 | 1 | 5.0 / 5.0 |",
+                        "| pause-in-run | shedlock | 11 | 0 | 1 | 0 | 0 | 0 | 5.0 / 9.0 |",
                         "shop.bill: {[SUCCEEDED] with 20 rows=2}");
     }
 
@@ -209,7 +210,80 @@ class WorkRuleTests {
         finishAll(SECOND);
         recover(THIRD);
 
-        assertThat(new WorkTable(history()).toString()).contains("| kill-in-run | fenced | 11 | 0 | 0 | 0 |");
+        assertThat(new WorkTable(history()).toString()).contains("| kill-in-run | fenced | 11 | 0 | 0 | 0 | 0 | 0 |");
+    }
+
+    @Test
+    void tableTellsLostWorkFromRepeatedMessages() {
+        add(Kind.WORK_STRUCK, "KILL_IN_RUN", SECOND);
+        allExcept(LONG_JOB).forEach(job -> finish(job, SECOND));
+        add(Kind.WORK_THREW, LONG_JOB.name(), SECOND);
+        add(Kind.WORK_BEGIN, LONG_JOB.name(), SECOND);
+        add(Kind.WORK_SENT, Job.of(FENCED, Work.OUTBOX).name() + "@0", SECOND);
+        recover(THIRD);
+
+        assertThat(new WorkTable(history()).toString()).contains("| kill-in-run | fenced | 11 | 1 | 0 | 0 | 1 |");
+    }
+
+    @Test
+    void tableCountsTheLeasesUntilAKilledRunBeginsAgain() {
+        add(Kind.WORK_BEGIN, LONG_JOB.name(), SECOND);
+        add(Kind.WORK_STRUCK, "KILL_IN_RUN", SECOND);
+        clock = clock.plus(Cluster.LEASE.multipliedBy(2));
+        finishAll(SECOND);
+        recover(THIRD);
+
+        assertThat(new WorkTable(history()).toString()).contains("begins again, median / maximum: 2.00 / 2.00");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DATABASE_OUTAGE, name-a, 7, 0",
+        "DATABASE_OUTAGE, name-a, 8, 1",
+        "DATABASE_FAILOVER, leadership, 8, 1",
+        "DATABASE_OUTAGE, lock, 8, 0",
+        "CUT_OFF, name-a, 8, 0"
+    })
+    void outageMustKeepTheTokens(String fault, String subject, long token, int violations) {
+        selectTheComparison();
+        add(Kind.HOLD, subject, 7);
+        add(Kind.WORK_STRUCK, fault, SECOND);
+        add(Kind.HOLD, subject, token);
+        add(Kind.WORK_STRUCK, "KILL_IN_RUN", THIRD);
+        add(Kind.HOLD, subject, 9);
+
+        assertThat(Rule.OUTAGE_MOVES_NOTHING.check(history())).hasSize(violations);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DATABASE_OUTAGE, UNFENCED, 1", "DATABASE_OUTAGE, SHEDLOCK, 0", "PAUSE_IN_RUN, UNFENCED, 0"})
+    void outageMustCauseNoOverlap(String fault, Variant variant, int violations) {
+        selectTheComparison();
+        Job job = Job.of(variant, Work.COMPUTES);
+        Event computing = add(Kind.WORK_BEGIN, job.name(), SECOND);
+        add(Kind.WORK_STRUCK, fault, SECOND);
+        finish(job, THIRD);
+        end(computing);
+
+        assertThat(Rule.OUTAGE_MOVES_NOTHING.check(history())).hasSize(violations);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WAITING, 13, 1", "WAITING, 15, 0", "UNFENCED, 13, 0"})
+    void waitingJobMayOverlapOnlyAfterItsTimeout(Variant variant, int seconds, int violations) {
+        selectTheComparison();
+        Job job = Job.of(variant, Work.COMPUTES);
+        Event paused = add(Kind.WORK_BEGIN, job.name(), SECOND);
+        clock = clock.plusSeconds(seconds);
+        finish(job, THIRD);
+        end(paused);
+
+        assertThat(Rule.UNFINISHED_RUN_AWAITED.check(history())).hasSize(violations);
+    }
+
+    private void selectTheComparison() {
+        events.clear();
+        add(Kind.WORK_SELECTED, "COMPARISON", 0);
     }
 
     private void recover(long time) {

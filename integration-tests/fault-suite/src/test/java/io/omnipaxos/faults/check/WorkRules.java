@@ -1,11 +1,13 @@
 package io.omnipaxos.faults.check;
 
 import io.omnipaxos.faults.application.Job;
+import io.omnipaxos.faults.application.ShedLockSetup;
 import io.omnipaxos.faults.application.Variant;
 import io.omnipaxos.faults.application.Work;
 import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.History;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +20,9 @@ public final class WorkRules {
     private static final String SUCCEEDED = "SUCCEEDED";
     private static final String FAILED = "FAILED";
     private static final Set<String> EXCUSES = Set.of("MISSED", "SKIPPED", "INTERRUPTED");
+
+    /** A timeout counts from the claim, which precedes the call. */
+    private static final Duration CLAIM_TO_CALL = Duration.ofSeconds(1);
 
     private WorkRules() {}
 
@@ -65,12 +70,27 @@ public final class WorkRules {
         Set<String> outcomes = time.outcomes();
         boolean mayFail = !time.job().variant().isFenced()
                 || time.job().work() == Work.REPORT
-                || work.faultOf(time)
-                        .filter(fault -> fault.subject().equals("DATABASE_OUTAGE"))
-                        .isPresent();
+                || work.faultOf(time).filter(Outages::isOutage).isPresent();
         return outcomes.contains(SUCCEEDED)
                 || !Collections.disjoint(outcomes, EXCUSES)
                 || (mayFail && !outcomes.isEmpty());
+    }
+
+    static Stream<Violation> earlySuccessors(History history) {
+        WorkHistory work = new WorkHistory(history);
+        long timeout =
+                Duration.parse(ShedLockSetup.LOCK_AT_MOST).minus(CLAIM_TO_CALL).toNanos();
+        return work.jobs().stream()
+                .filter(job -> job.variant() == Variant.WAITING && work.hasRows())
+                .map(work::calls)
+                .flatMap(calls -> calls.stream()
+                        .flatMap(call -> calls.stream()
+                                .filter(earlier ->
+                                        call.beginsDuring(earlier) && call.start() - earlier.start() < timeout)
+                                .map(earlier -> new Violation(
+                                        call.begin().job() + " began within the timeout of an unfinished run",
+                                        earlier.begin(),
+                                        call.begin()))));
     }
 
     static Stream<Violation> differences(History history) {

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toMap;
 import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.application.Variant;
 import io.omnipaxos.faults.application.Work;
+import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.History;
@@ -29,15 +30,10 @@ public final class WorkTable {
 
     private final History history;
     private final WorkHistory work;
-    private final Map<String, Long> lastSigns;
-
-    /** One call of a job's method. */
-    private record Call(long time, long start, long end, boolean returned) {}
 
     public WorkTable(History history) {
         this.history = history;
         this.work = new WorkHistory(history);
-        this.lastSigns = history.events().stream().collect(toMap(Event::source, Event::end, Math::max));
     }
 
     /** Returns a Markdown table and the outcomes of the guides' jobs, or nothing if no rows were read. */
@@ -47,8 +43,9 @@ public final class WorkTable {
             return "";
         }
         StringJoiner text = new StringJoiner("\n", "\n", "");
-        text.add("| fault | variant | times | lost | repeated | overlapping | seconds to resume, median / maximum |");
-        text.add("|---|---|---|---|---|---|---|");
+        text.add(
+                "| fault | variant | times | lost | not begun | repeated | sent twice | overlapping | seconds to resume, median / maximum |");
+        text.add("|---|---|---|---|---|---|---|---|---|");
         Stream.concat(
                         Stream.of(NO_FAULT),
                         history.of(Kind.WORK_STRUCK).map(Event::subject).sorted())
@@ -57,6 +54,10 @@ public final class WorkTable {
                         .map(Job::variant)
                         .distinct()
                         .forEach(variant -> text.add(row(fault, variant))));
+        String leases = leasesAfterKills();
+        if (!leases.isEmpty()) {
+            text.add("Leases from a kill until a fenced job begins again, median / maximum: " + leases);
+        }
         jobs(Variant.GUIDE).forEach(job -> text.add(job.name() + ": " + results(job)));
         return text.toString();
     }
@@ -67,14 +68,19 @@ public final class WorkTable {
                 .filter(time ->
                         fault.equals(work.faultOf(time).map(Event::subject).orElse(NO_FAULT)))
                 .toList();
-        Map<Job, List<Call>> calls = jobs(variant).collect(toMap(job -> job, this::calls));
-        return "| %s | %s | %d | %s | %s | %s | %s |"
+        Map<Job, List<Call>> calls = jobs(variant).collect(toMap(job -> job, work::calls));
+        return "| %s | %s | %d | %s | %s | %s | %s | %s | %s |"
                 .formatted(
                         label(fault),
                         label(variant.name()),
                         times.size(),
-                        count(times, time -> !time.missingItems().isEmpty()),
-                        count(times, WorkTime::isRepeated),
+                        count(
+                                times,
+                                time -> time.hasBegun() && !time.missingItems().isEmpty()),
+                        // Every variant skips times during a long computation.
+                        count(times, time -> !time.hasBegun() && time.job().work() != Work.COMPUTES),
+                        count(times, WorkTime::hasRepeatedRows),
+                        count(times, WorkTime::hasRepeatedMessages),
                         count(times, time -> overlaps(time, calls.get(time.job()))),
                         resumption(fault, calls));
     }
@@ -87,47 +93,57 @@ public final class WorkTable {
         return times.stream().filter(condition).count();
     }
 
-    /** A call without an end lasts until the last event of its process. */
-    private List<Call> calls(Job job) {
-        return work.times(job)
-                .flatMap(time -> time.of(Kind.WORK_BEGIN)
-                        .map(begin -> time.ends()
-                                .filter(end -> end.start() == begin.start())
-                                .map(end ->
-                                        new Call(time.time(), end.start(), end.end(), end.kind() == Kind.WORK_RETURNED))
-                                .findFirst()
-                                .orElseGet(() ->
-                                        new Call(time.time(), begin.start(), lastSigns.get(begin.source()), false))))
-                .toList();
-    }
-
     /** Returns whether a call for the time began during another call. Different orders have different locks. */
     private static boolean overlaps(WorkTime time, List<Call> calls) {
-        return time.of(Kind.WORK_BEGIN)
-                .anyMatch(begin -> calls.stream()
+        return calls.stream()
+                .filter(call -> call.time() == time.time())
+                .anyMatch(call -> calls.stream()
                         .filter(other -> time.job().work() != Work.SHIP || other.time() == time.time())
-                        .anyMatch(other -> other.start() < begin.start() && begin.start() < other.end()));
+                        .anyMatch(call::beginsDuring));
     }
 
     /** Measures from each fault until each job has returned from a later call whose time is complete. */
     private String resumption(String fault, Map<Job, List<Call>> calls) {
-        List<Double> seconds = history.of(Kind.WORK_STRUCK)
-                .filter(struck -> struck.subject().equals(fault))
-                .flatMap(struck -> calls.keySet().stream()
-                        .filter(job -> job.work() != Work.SHIP && job.work() != Work.CHECKED)
-                        .flatMap(job -> calls.get(job).stream()
-                                .filter(call -> call.returned() && call.start() > struck.end())
-                                .filter(call ->
-                                        work.at(job, call.time()).missingItems().isEmpty())
-                                .map(call -> (call.end() - struck.end()) / 1e9)
-                                .sorted()
-                                .limit(1)))
-                .sorted()
-                .toList();
-        return seconds.isEmpty()
+        return medianAndMaximum(
+                "%.1f / %.1f",
+                history.of(Kind.WORK_STRUCK)
+                        .filter(struck -> struck.subject().equals(fault))
+                        .flatMap(struck -> calls.keySet().stream()
+                                .filter(job -> !Set.of(Work.SHIP, Work.CHECKED, Work.COMPUTES)
+                                        .contains(job.work()))
+                                .flatMap(job -> calls.get(job).stream()
+                                        .filter(call -> call.returned() && call.start() > struck.end())
+                                        .filter(call -> work.at(job, call.time())
+                                                .missingItems()
+                                                .isEmpty())
+                                        .map(call -> (call.end() - struck.end()) / 1e9)
+                                        .sorted()
+                                        .limit(1))));
+    }
+
+    /** Measures from each kill until each fenced job whose call it ended begins again. */
+    private String leasesAfterKills() {
+        return medianAndMaximum(
+                "%.2f / %.2f",
+                history.of(Kind.WORK_STRUCK)
+                        .filter(struck -> struck.subject().equals("KILL_IN_RUN"))
+                        .flatMap(kill -> jobs(Variant.FENCED)
+                                .filter(job -> job.work() != Work.SHIP)
+                                .map(work::calls)
+                                .filter(calls -> calls.stream()
+                                        .anyMatch(call -> call.time() == kill.value() && !call.returned()))
+                                .flatMap(calls -> calls.stream()
+                                        .filter(call -> call.start() > kill.end())
+                                        .map(call -> (double) (call.start() - kill.end()) / Cluster.LEASE.toNanos())
+                                        .sorted()
+                                        .limit(1))));
+    }
+
+    private static String medianAndMaximum(String format, Stream<Double> values) {
+        List<Double> sorted = values.sorted().toList();
+        return sorted.isEmpty()
                 ? ""
-                : String.format(
-                        Locale.ROOT, "%.1f / %.1f", seconds.get(seconds.size() / 2), seconds.get(seconds.size() - 1));
+                : String.format(Locale.ROOT, format, sorted.get(sorted.size() / 2), sorted.get(sorted.size() - 1));
     }
 
     /** Counts the times by their outcomes and rows. */

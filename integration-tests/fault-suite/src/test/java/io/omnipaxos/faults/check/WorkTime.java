@@ -66,8 +66,12 @@ record WorkTime(Job job, long time, List<Event> events) {
         return hasDuplicates(rows());
     }
 
-    boolean isRepeated() {
-        return hasRepeatedRows() || hasDuplicates(sent());
+    boolean hasRepeatedMessages() {
+        return hasDuplicates(sent());
+    }
+
+    boolean hasBegun() {
+        return of(Kind.WORK_BEGIN).findAny().isPresent();
     }
 
     private static boolean hasDuplicates(List<Integer> items) {

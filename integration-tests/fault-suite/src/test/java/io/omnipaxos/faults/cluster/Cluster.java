@@ -92,12 +92,14 @@ public final class Cluster implements AutoCloseable {
         set("omnipaxos.scheduling.key-removal-delay", KeyCatalog.REMOVAL_DELAY);
     }
 
-    /** Adds the application's work. Its runs outlast the drain timeout, and each has a thread and a connection. */
+    /** Adds the application's work. Each run has a thread and a connection. Except in the comparison, runs outlast the drain timeout. */
     public void addWork(Job.Selection selection, Recorder recorder) {
         work = selection;
         recorder.record(Kind.WORK_SELECTED, selection.name(), 0);
         set(Job.Selection.PROPERTY, selection);
-        set("omnipaxos.handover.drain-timeout", Duration.ofMillis(300));
+        if (selection != Job.Selection.COMPARISON) {
+            set("omnipaxos.handover.drain-timeout", Duration.ofMillis(300));
+        }
         set("spring.task.scheduling.pool.size", selection.jobs().size() + 12);
     }
 

@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.faults.application.Bookkeeping;
+import io.omnipaxos.faults.application.Comparison;
 import io.omnipaxos.faults.application.Guides;
 import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.application.Variants;
@@ -77,7 +79,9 @@ public class NodeApplication {
             Job.Selection work = context.getEnvironment()
                     .getProperty(Job.Selection.PROPERTY, Job.Selection.class, Job.Selection.NONE);
             if (work != Job.Selection.NONE) {
-                context.registerBean(Guides.class);
+                context.registerBean(Bookkeeping.class);
+                Class<?> jobs = work == Job.Selection.COMPARISON ? Comparison.class : Guides.class;
+                context.registerBean(jobs);
             }
             if (work == Job.Selection.ALL) {
                 context.registerBean(Variants.class);
