@@ -165,6 +165,14 @@ enum Fault {
         }
     },
 
+    /** The same in the comparison, while no job computes for long. */
+    SHORT_DEPLOYMENT(EMBEDDED, POSTGRESQL, MARIADB) {
+        @Override
+        void inject(Run run) throws IOException, SQLException {
+            DEPLOYMENT.inject(run);
+        }
+    },
+
     KILL_IN_RUN(EMBEDDED, POSTGRESQL, MARIADB) {
         @Override
         void inject(Run run) throws IOException {
@@ -426,6 +434,7 @@ enum Fault {
     boolean strikesWork() {
         return List.of(
                         DEPLOYMENT,
+                        SHORT_DEPLOYMENT,
                         KILL_IN_RUN,
                         PAUSE_IN_RUN,
                         DATABASE_OUTAGE,
@@ -439,8 +448,9 @@ enum Fault {
     boolean suits(Job.Selection work) {
         return switch (work) {
             case NONE -> !strikesWork();
-            case GUIDES, COMPARISON -> strikesWork() && this != SLOW_STATEMENT;
-            case ALL -> strikesWork();
+            case GUIDES -> strikesWork() && this != SLOW_STATEMENT && this != SHORT_DEPLOYMENT;
+            case ALL -> strikesWork() && this != SHORT_DEPLOYMENT;
+            case COMPARISON -> strikesWork() && this != SLOW_STATEMENT;
         };
     }
 

@@ -1,5 +1,6 @@
 package io.omnipaxos.faults;
 
+import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.check.Rule;
 import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.cluster.Release;
@@ -110,6 +111,9 @@ public final class FaultSuite {
             if (settings.fenced() && isViolated(run.history().read())) {
                 return;
             }
+        }
+        if (settings.work() == Job.Selection.COMPARISON) {
+            WorkFaults.awaitNextTime(run);
         }
         run.awaitAccounts();
         run.awaitSettledJob();

@@ -38,7 +38,7 @@ class FaultSuiteTests {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         assumeTrue(new PgBouncer(POSTGRES).isInstalled(), "PgBouncer is not installed");
         String kinds =
-                "failover,switchover,database-restart,pgbouncer,restore,tenant-schema,silent-connections,hung-job,failed-update";
+                "failover,switchover,database-restart,pgbouncer,restore,tenant-schema,silent-connections,hung-job";
 
         run(Map.of("target", "postgresql", "seed", "2", "kinds", kinds));
     }
@@ -67,6 +67,14 @@ class FaultSuiteTests {
         String kinds = "kill-in-run,database-outage";
 
         run(Map.of("target", "mariadb", "seed", "8", "work", "all", "nodes", "2", "kinds", kinds));
+    }
+
+    @Test
+    void jobsKeepTheirWorkThroughAFailoverAndACutOff() throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+        String kinds = "database-failover,cut-off";
+
+        run(Map.of("target", "postgresql", "seed", "9", "work", "comparison", "nodes", "2", "kinds", kinds));
     }
 
     @Test

@@ -23,7 +23,7 @@ final class WorkFaults {
 
     /** Lets the work run without a fault until fenced and unfenced results can be compared. */
     static void awaitControl(Run run) {
-        awaitWork(run, due(run));
+        awaitNextTime(run);
         // Ends at the bound too, because a rule then names the jobs.
         untilTheBound(() -> run.awaitHistory("fenced and unfenced work have run undisturbed", WorkRules::isComparable));
         run.recorder().record(Kind.WORK_CALM, "work", 0);
@@ -31,8 +31,14 @@ final class WorkFaults {
         run.proceed(1);
     }
 
+    /** Waits until each job has finished a later time. The earlier times then count in the table and the rules. */
+    static void awaitNextTime(Run run) {
+        awaitWork(run, due(run));
+    }
+
     static void inject(Run run, Fault fault, Job.Selection work) throws IOException, SQLException {
-        long time = work == Job.Selection.COMPARISON ? awaitComputations(run) : awaitRun(run, work);
+        boolean computes = work == Job.Selection.COMPARISON && fault != Fault.SHORT_DEPLOYMENT;
+        long time = computes ? awaitComputations(run) : awaitRun(run, work);
         // The other jobs begin too, and write their first items.
         run.proceed(0.07);
         run.recorder().record(Kind.WORK_STRUCK, fault.name(), time);
@@ -45,7 +51,12 @@ final class WorkFaults {
 
     private static long awaitRun(Run run, Job.Selection work) {
         // A busy machine skips times of the slowest job first.
-        Job target = work == Job.Selection.ALL ? Job.of(Variant.FENCED, Work.BATCH) : Job.SHOP_BILL;
+        Job target =
+                switch (work) {
+                    case ALL -> Job.of(Variant.FENCED, Work.BATCH);
+                    case COMPARISON -> Job.of(Variant.FENCED, Work.LOOP);
+                    default -> Job.SHOP_BILL;
+                };
         return awaitBegin(run, target, Work.currentTime() + Work.PERIOD, System.nanoTime());
     }
 

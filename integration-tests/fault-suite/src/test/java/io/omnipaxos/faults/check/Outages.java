@@ -1,6 +1,5 @@
 package io.omnipaxos.faults.check;
 
-import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.application.Variant;
 import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
@@ -23,7 +22,7 @@ final class Outages {
 
     static Stream<Violation> changes(History history) {
         WorkHistory work = new WorkHistory(history);
-        if (!work.hasRows() || !work.jobs().equals(Job.Selection.COMPARISON.jobs())) {
+        if (!work.isComparison()) {
             return Stream.empty();
         }
         return history.of(Kind.WORK_STRUCK).filter(Outages::isOutage).flatMap(outage -> {

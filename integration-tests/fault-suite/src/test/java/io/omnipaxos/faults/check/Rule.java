@@ -129,6 +129,15 @@ public enum Rule {
     /** A job with {@code waitForUnfinished} does not begin while an earlier call is within its timeout. */
     UNFINISHED_RUN_AWAITED(WorkRules::earlySuccessors),
 
+    /**
+     * A job with {@code waitForUnfinished} loses and repeats nothing in a deployment, a pause or a cut-off that it
+     * survives within its timeout.
+     */
+    WAITING_WORK_IS_UNHARMED(WorkRules::harmToWaitingJobs),
+
+    /** In the comparison, each time that a fenced job has begun is complete at the end. */
+    FENCED_WORK_COMPLETES(WorkRules::fencedLosses),
+
     /** Each transaction that is open on the server after a fault ends within 60 s. */
     NO_SESSION_LEFT(history -> history.of(Kind.SESSION_LEFT)
             .map(session -> new Violation("a server session has kept its transaction", session))),

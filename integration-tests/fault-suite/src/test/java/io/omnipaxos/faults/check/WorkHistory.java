@@ -48,6 +48,11 @@ final class WorkHistory {
         return history.of(Kind.WORK_ROWS_READ).findAny().isPresent();
     }
 
+    /** Returns whether this is a finished run of the comparison with ShedLock. */
+    boolean isComparison() {
+        return hasRows() && jobs.equals(Job.Selection.COMPARISON.jobs());
+    }
+
     WorkTime at(Job job, long time) {
         return new WorkTime(job, time, eventsOf(job).getOrDefault(time, List.of()));
     }

@@ -281,6 +281,43 @@ class WorkRuleTests {
         assertThat(Rule.UNFINISHED_RUN_AWAITED.check(history())).hasSize(violations);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "FENCED, KILL_IN_RUN, INTERRUPTED, 1, 0",
+        "WAITING, KILL_IN_RUN, INTERRUPTED, 0, 0",
+        "WAITING, DEPLOYMENT, INTERRUPTED, 0, 1",
+        "WAITING, PAUSE_IN_RUN, TIMED_OUT, 0, 0",
+        "UNFENCED, DEPLOYMENT, INTERRUPTED, 0, 0"
+    })
+    void begunWorkMustComplete(Variant variant, String fault, String outcome, int fenced, int waiting) {
+        Job job = Job.of(variant, Work.DECLARES);
+        strikeTheComparison(fault);
+        add(Kind.WORK_BEGIN, job.name(), SECOND);
+        report(job, SECOND, outcome);
+
+        assertThat(Rule.FENCED_WORK_COMPLETES.check(history())).hasSize(fenced);
+        assertThat(Rule.WAITING_WORK_IS_UNHARMED.check(history())).hasSize(waiting);
+    }
+
+    @Test
+    void waitingJobMustNotSendAMessageTwiceAfterAPause() {
+        Job job = Job.of(Variant.WAITING, Work.OUTBOX);
+        strikeTheComparison("PAUSE_IN_RUN");
+        finish(job, SECOND);
+        assertThat(Rule.WAITING_WORK_IS_UNHARMED.check(history())).isEmpty();
+
+        add(Kind.WORK_SENT, job.name() + "@0", SECOND);
+        assertThat(Rule.WAITING_WORK_IS_UNHARMED.check(history())).hasSize(1);
+    }
+
+    private void strikeTheComparison(String fault) {
+        selectTheComparison();
+        add(Kind.WORK_DUE, "work", FIRST);
+        Job.Selection.COMPARISON.jobs().forEach(job -> finish(job, FIRST));
+        add(Kind.WORK_STRUCK, fault, SECOND);
+        add(Kind.WORK_DUE, "work", THIRD);
+    }
+
     private void selectTheComparison() {
         events.clear();
         add(Kind.WORK_SELECTED, "COMPARISON", 0);

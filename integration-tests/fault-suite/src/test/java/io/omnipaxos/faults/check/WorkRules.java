@@ -21,6 +21,10 @@ public final class WorkRules {
     private static final String FAILED = "FAILED";
     private static final Set<String> EXCUSES = Set.of("MISSED", "SKIPPED", "INTERRUPTED");
 
+    /** The faults that break neither a run's process nor its connection, and so cost nothing under ShedLock. */
+    private static final Set<String> HARMLESS_FAULTS =
+            Set.of("DEPLOYMENT", "SHORT_DEPLOYMENT", "PAUSE_IN_RUN", "CUT_OFF");
+
     /** A timeout counts from the claim, which precedes the call. */
     private static final Duration CLAIM_TO_CALL = Duration.ofSeconds(1);
 
@@ -74,6 +78,29 @@ public final class WorkRules {
         return outcomes.contains(SUCCEEDED)
                 || !Collections.disjoint(outcomes, EXCUSES)
                 || (mayFail && !outcomes.isEmpty());
+    }
+
+    static Stream<Violation> fencedLosses(History history) {
+        return comparedTimes(new WorkHistory(history), Variant.FENCED)
+                .filter(WorkTime::isLost)
+                .map(time -> time.violation("has lost the items " + time.missingItems()));
+    }
+
+    static Stream<Violation> harmToWaitingJobs(History history) {
+        WorkHistory work = new WorkHistory(history);
+        return comparedTimes(work, Variant.WAITING)
+                .filter(time -> !time.outcomes().contains("TIMED_OUT"))
+                .filter(time -> work.faultOf(time)
+                        .filter(fault -> HARMLESS_FAULTS.contains(fault.subject()))
+                        .isPresent())
+                .filter(time -> time.isLost() || time.hasRepeatedRows() || time.hasRepeatedMessages())
+                .map(time -> time.violation("has lost or repeated an item"));
+    }
+
+    private static Stream<WorkTime> comparedTimes(WorkHistory work, Variant variant) {
+        return work.jobs().stream()
+                .filter(job -> job.variant() == variant && work.isComparison())
+                .flatMap(work::dueTimes);
     }
 
     static Stream<Violation> earlySuccessors(History history) {

@@ -74,9 +74,7 @@ public final class WorkTable {
                         label(fault),
                         label(variant.name()),
                         times.size(),
-                        count(
-                                times,
-                                time -> time.hasBegun() && !time.missingItems().isEmpty()),
+                        count(times, WorkTime::isLost),
                         // Every variant skips times during a long computation.
                         count(times, time -> !time.hasBegun() && time.job().work() != Work.COMPUTES),
                         count(times, WorkTime::hasRepeatedRows),

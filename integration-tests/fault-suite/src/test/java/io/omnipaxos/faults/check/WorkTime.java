@@ -74,6 +74,11 @@ record WorkTime(Job job, long time, List<Event> events) {
         return of(Kind.WORK_BEGIN).findAny().isPresent();
     }
 
+    /** Returns whether its work has begun, and an item is missing at the end. */
+    boolean isLost() {
+        return hasBegun() && !missingItems().isEmpty();
+    }
+
     private static boolean hasDuplicates(List<Integer> items) {
         return Set.copyOf(items).size() < items.size();
     }

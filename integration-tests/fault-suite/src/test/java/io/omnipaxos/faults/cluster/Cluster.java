@@ -92,7 +92,10 @@ public final class Cluster implements AutoCloseable {
         set("omnipaxos.scheduling.key-removal-delay", KeyCatalog.REMOVAL_DELAY);
     }
 
-    /** Adds the application's work. Each run has a thread and a connection. Except in the comparison, runs outlast the drain timeout. */
+    /**
+     * Adds the application's work. Each run has a thread and a connection. Except in the comparison, runs outlast the
+     * drain timeout.
+     */
     public void addWork(Job.Selection selection, Recorder recorder) {
         work = selection;
         recorder.record(Kind.WORK_SELECTED, selection.name(), 0);
