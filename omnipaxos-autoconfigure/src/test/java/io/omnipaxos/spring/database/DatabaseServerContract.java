@@ -44,7 +44,7 @@ abstract class DatabaseServerContract extends DatabaseModeContract {
     }
 
     @Test
-    void outageEndsTheLeaseAndWorkResumesAfterIt() throws Exception {
+    void outageSuspendsTheLeaseAndWorkResumesWithTheSameToken() throws Exception {
         Instance only = start("omnipaxos.lease.duration=2s");
         long token = only.awaitToken();
         only.map().put("key", "acknowledged");
@@ -58,7 +58,7 @@ abstract class DatabaseServerContract extends DatabaseModeContract {
             server().start();
         }
 
-        assertThat(only.awaitToken()).isGreaterThan(token);
+        assertThat(only.awaitToken()).isEqualTo(token);
         assertThat(only.map().get("key")).contains("acknowledged");
     }
 }
