@@ -1,5 +1,7 @@
 package io.omnipaxos.database;
 
+import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.Leadership;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -80,6 +82,25 @@ class DatabaseNamesTest {
         cluster.time.pass(LEASE / 8);
 
         assertThat(loads()).containsExactly(6, 6);
+    }
+
+    @Test
+    void workUnderANameDoesNotDelayTheHandoverOfTheLeadership() {
+        start(12);
+        Instance leader = cluster.leaders().get(0);
+        Leaderships names = coordinators.get(leader).leaderships();
+        Leadership name = names.status().stream()
+                .filter(NameStatus::leader)
+                .map(status -> names.get(status.name()))
+                .findFirst()
+                .orElseThrow();
+        long token = name.admit().fencingToken();
+
+        leader.shutDown();
+        cluster.time.pass(LEASE);
+
+        assertThat(cluster.leaders()).hasSize(1).doesNotContain(leader);
+        assertThat(name.holdsLease(token)).isTrue();
     }
 
     @Test

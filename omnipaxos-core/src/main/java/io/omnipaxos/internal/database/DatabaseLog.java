@@ -385,6 +385,11 @@ final class DatabaseLog implements Log, DatabaseReplica.Listener {
         leadership.release(ballot, successor);
     }
 
+    @Override
+    public boolean needsLeader() {
+        return false;
+    }
+
     /** Every release with this mode leaves the first level at once. A replica that is still reading the log knows no level. */
     @Override
     public boolean isFounder() {

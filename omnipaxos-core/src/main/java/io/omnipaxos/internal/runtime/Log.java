@@ -50,6 +50,11 @@ public interface Log extends ClusterLeadership.Protocol {
 
     boolean isInSync();
 
+    /** Returns whether commands and session renewals pass through the cluster's leader. */
+    default boolean needsLeader() {
+        return true;
+    }
+
     ClusterStatus clusterStatus();
 
     /** Completes once a draining leader no longer needs this node. */

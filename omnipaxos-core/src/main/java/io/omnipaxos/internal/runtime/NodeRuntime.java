@@ -183,7 +183,9 @@ public final class NodeRuntime implements AppliedState.Results {
         lastResort.enter(LastResort.Stage.STOPPING);
         CompletableFuture<Void> names =
                 sessions.map(SessionService::handOver).orElseGet(() -> CompletableFuture.completedFuture(null));
-        leadership.awaitNames(names);
+        if (log.needsLeader()) {
+            leadership.awaitNames(names);
+        }
         return leadership.local().leave().thenCombine(names, (given, released) -> given);
     }
 
