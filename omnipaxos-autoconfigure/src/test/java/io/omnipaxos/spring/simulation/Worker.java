@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.simulation;
 
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,21 @@ class Worker {
     public void block(Work work, Runnable waiting) {
         work.begin(leadership.fencingToken());
         waiting.run();
-        work.wokenUp(leadership::fencingToken, helper::token);
+        work.wokenUp(leadership::fencingToken, this::callHelper);
+    }
+
+    /** Virtual time stands still during a call, so an interrupt ends its wait for a suspended lease. */
+    private long callHelper() {
+        if (Thread.currentThread().isInterrupted()
+                || leadership.leaseState(leadership.fencingToken()) != LeaseState.SUSPENDED) {
+            return helper.token();
+        }
+        Thread.currentThread().interrupt();
+        try {
+            return helper.token();
+        } finally {
+            Thread.interrupted();
+        }
     }
 
     @LeaderOnly(otherwise = Otherwise.SKIP)
