@@ -1,7 +1,5 @@
 package io.omnipaxos.database;
 
-import io.omnipaxos.leadership.Leaderships;
-import io.omnipaxos.leadership.Leadership;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +7,8 @@ import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.database.SimulatedCluster.Instance;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.lock.FencedLock;
 import java.time.Duration;

@@ -167,6 +167,16 @@ class GuaranteesTest {
                     "JobMoveSimulationTests",
                     "FaultSuiteTests"),
             tested(
+                    "A run continues through an outage",
+                    "Leases are suspended and ended during runs, and the database restarts and fails over under real processes.",
+                    "UnfinishedRunTests",
+                    "FaultSuiteTests"),
+            tested(
+                    "With `waitForUnfinished`",
+                    "Under random outages and pauses, and on real processes that are paused, cut off and killed.",
+                    "UnfinishedRunTests",
+                    "FaultSuiteTests"),
+            tested(
                     "A run that ignores its timeout",
                     "Runs hang and ignore interrupts.",
                     "JobTimeoutTests",
