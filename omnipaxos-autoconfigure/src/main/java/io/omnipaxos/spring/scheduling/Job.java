@@ -158,6 +158,7 @@ final class Job implements JobTimer.Owner {
 
     private boolean isInTransition(JobRecord record) {
         return !retired.isEmpty()
+                || unfinished.hasSigns()
                 || (writes(record)
                         && !(adoption.owns(record)
                                 && planner.former().of(record).isEmpty()));
@@ -469,7 +470,7 @@ final class Job implements JobTimer.Owner {
 
     /** See {@link UnfinishedRuns#living}. */
     synchronized List<RunRecord> livingRuns() {
-        return unfinished.living(record(), clock.millis());
+        return unfinished.living(record());
     }
 
     /** Returns whether this node has a run without a record. */

@@ -101,6 +101,11 @@ record JobEnvironment(
                 .thenComposeAsync(next -> JobService.append(log, job, next), executor);
     }
 
+    /** Completes once this node has applied all that is committed. Does not block. */
+    CompletableFuture<Long> readBarrier() {
+        return CompletableFuture.completedFuture(log).thenComposeAsync(ServiceLog::readBarrier, executor);
+    }
+
     /** Does nothing after shutdown; the next leader then records what is left. */
     void execute(Runnable task) {
         try {

@@ -57,7 +57,7 @@ final class JobReport {
     @Nullable
     Delay delay(JobRecord record, List<JobTimer> timers, long now) {
         return observe(record, timers, now) || tenure.isAdmitting()
-                ? rule.apply(record, latestRuns(record, now), watched, unfinished.describe(record, now), now)
+                ? rule.apply(record, latestRuns(record), watched, unfinished.describe(record, now), now)
                 : null;
     }
 
@@ -82,7 +82,7 @@ final class JobReport {
     JobStatus status(JobRecord record, List<JobTimer> timers, long now) {
         Delay delay = delay(record, timers, now);
         List<JobTimer> declared = timers.isEmpty() ? watched : timers;
-        List<RunRecord> latest = latestRuns(record, now);
+        List<RunRecord> latest = latestRuns(record);
         long next = Schedule.NEVER;
         for (JobTimer timer : declared) {
             ScheduleRecord schedule = record.schedule(timer.schedule().key());
@@ -107,10 +107,10 @@ final class JobReport {
                         unfinished.describe(record, now));
     }
 
-    private List<RunRecord> latestRuns(JobRecord record, long now) {
+    private List<RunRecord> latestRuns(JobRecord record) {
         List<RunRecord> latest = new ArrayList<>(record.runs());
         boolean added = latest.addAll(runs.unrecorded(tenure.token()));
-        for (RunRecord living : unfinished.living(record, now)) {
+        for (RunRecord living : unfinished.living(record)) {
             if (latest.stream().noneMatch(run -> run.isRunning() && run.id().equals(living.id()))) {
                 latest.removeIf(run -> run.id().equals(living.id()));
                 added = latest.add(living);

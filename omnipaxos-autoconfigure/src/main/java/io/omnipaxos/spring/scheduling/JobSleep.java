@@ -68,7 +68,7 @@ final class JobSleep {
         this.timers = timers;
     }
 
-    /** @param inTransition whether the job is being adopted or has timers that are being removed */
+    /** @param inTransition whether the job is being adopted, follows signs of life, or has timers that are being removed */
     Plan plan(JobRecord record, boolean inTransition) {
         long now = tenure.now();
         boolean active = runs.hasWork() || tenure.isDraining() || (inTransition && !writer.isBusy());

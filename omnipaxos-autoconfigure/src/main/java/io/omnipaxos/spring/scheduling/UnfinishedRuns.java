@@ -34,8 +34,10 @@ final class UnfinishedRuns {
 
     private static final long SIGN_INTERVAL_MILLIS = 1000;
 
-    /** A run without a sign of life for this long is no longer known to be alive. */
-    private static final long SILENCE_MILLIS = 5000;
+    /** A run is no longer known to be alive after this many intervals without a sign of life, in which the log was available. */
+    private static final int SILENT_INTERVALS = 5;
+
+    private static final long SILENCE_MILLIS = SILENT_INTERVALS * SIGN_INTERVAL_MILLIS;
 
     private final JobOptions options;
     private final Leadership leadership;
@@ -57,10 +59,32 @@ final class UnfinishedRuns {
 
     private long signedAt = Schedule.LONG_AGO;
 
-    private record Sign(RunRecord run, long at) {
+    private final class Sign {
 
-        boolean isRecent(long now) {
-            return Math.abs(now - at) < SILENCE_MILLIS;
+        final RunRecord run;
+        final long at;
+
+        private long checkedAt;
+        private int silentIntervals;
+        private @Nullable CompletableFuture<?> read;
+
+        Sign(RunRecord run, long at) {
+            this.run = run;
+            this.at = at;
+            this.checkedAt = at;
+        }
+
+        /** No sign can arrive during an outage, which a lease may outlast. So only a read of the log shows that there was none. */
+        boolean hasExpired(long now) {
+            if (read == null && Math.abs(now - checkedAt) >= SIGN_INTERVAL_MILLIS) {
+                read = environment.readBarrier();
+            }
+            if (read != null && read.isDone()) {
+                silentIntervals = read.isCompletedExceptionally() ? 0 : silentIntervals + 1;
+                checkedAt = now;
+                read = null;
+            }
+            return silentIntervals >= SILENT_INTERVALS;
         }
     }
 
@@ -103,7 +127,13 @@ final class UnfinishedRuns {
                         environment.append(options.name(), JobCommand.Start.signOfLife(run));
             }
         }
-        signs.values().forEach(sign -> occupied(sign.run(), sign.at()));
+        signs.values().removeIf(sign -> isReported(sign.run, record) || sign.hasExpired(now));
+        for (Sign sign : signs.values()) {
+            // An earlier one may be old: an outage delays commands, and a node that starts applies past ones.
+            if (tenure.isAdmitting() && sign.at - tenure.admittingSince() >= SILENCE_MILLIS) {
+                occupied(sign.run, sign.at);
+            }
+        }
         for (RunRecord run : record.runs()) {
             if (!isUnreported(run) && awaited.contains(run.id())) {
                 occupied(run, Math.min(now, run.claim().startedAt() + run.durationMillis()));
@@ -112,11 +142,6 @@ final class UnfinishedRuns {
         List<RunRecord> present = tenure.isAdmitting() ? awaited(record, now).toList() : List.of();
         present.stream().filter(run -> awaited.add(run.id())).forEach(this::logWait);
         awaited.retainAll(present.stream().map(RunRecord::id).toList());
-        signs.values()
-                .removeIf(sign -> !sign.isRecent(now)
-                        && record.runs().stream()
-                                .noneMatch(run -> run.isRunning()
-                                        && run.id().equals(sign.run().id())));
         cancelled.removeIf(
                 id -> runs.active().stream().noneMatch(run -> run.id().equals(id)));
     }
@@ -128,6 +153,11 @@ final class UnfinishedRuns {
                     until,
                     (known, next) -> known > tenure.now() ? next : Math.max(known, next));
         }
+    }
+
+    /** Whether the job must keep taking steps, to notice that the signs of life have ended. */
+    boolean hasSigns() {
+        return !signs.isEmpty();
     }
 
     private void logWait(RunRecord run) {
@@ -163,20 +193,23 @@ final class UnfinishedRuns {
                 .map(run -> new JobWait(
                         run.claim().node(),
                         run.host(),
-                        living(record, now).contains(run),
+                        living(record).contains(run),
                         options.timeout().isZero() ? null : Instant.ofEpochMilli(deadline(run))))
                 .orElse(null);
     }
 
     /** The runs that are known to be at work although their token has ended. The record may have them as interrupted, or not at all. */
-    List<RunRecord> living(JobRecord record, long now) {
+    List<RunRecord> living(JobRecord record) {
         Stream<RunRecord> elsewhere = signs.values().stream()
-                .filter(sign -> sign.isRecent(now) && sign.run().claim().node() != tenure.pid())
-                .map(Sign::run);
+                .map(sign -> sign.run)
+                .filter(run -> run.claim().node() != tenure.pid());
         return Stream.concat(livingHere(), elsewhere)
-                .filter(living ->
-                        record.runs().stream().noneMatch(run -> run.id().equals(living.id()) && !isUnreported(run)))
+                .filter(run -> !isReported(run, record))
                 .toList();
+    }
+
+    private static boolean isReported(RunRecord living, JobRecord record) {
+        return record.runs().stream().anyMatch(run -> run.id().equals(living.id()) && !isUnreported(run));
     }
 
     private Stream<RunRecord> livingHere() {
@@ -186,8 +219,7 @@ final class UnfinishedRuns {
     }
 
     private Stream<RunRecord> awaited(JobRecord record, long now) {
-        return Stream.concat(
-                living(record, now).stream(), record.runs().stream().filter(run -> mayBeAlive(run, now)));
+        return Stream.concat(living(record).stream(), record.runs().stream().filter(run -> mayBeAlive(run, now)));
     }
 
     private boolean mayBeAlive(RunRecord run, long now) {
@@ -199,11 +231,9 @@ final class UnfinishedRuns {
         if (options.waitForUnfinished() && now < deadline(run)) {
             return true;
         }
-        // No sign of life could arrive during an outage.
         return tenure.isAdmitting()
                 && Math.abs(now - tenure.admittingSince()) < SILENCE_MILLIS
-                && (signs.containsKey(run.id())
-                        || environment.inContact().test(run.claim().node()));
+                && environment.inContact().test(run.claim().node());
     }
 
     /** A clock that was ahead at the start of the run cannot extend the wait beyond one timeout. */

@@ -68,6 +68,7 @@ final class SimulatedNode implements Leadership {
     Consumer<Runnable> wrapper = Runnable::run;
     Duration drainTimeout = Duration.ofSeconds(10);
     boolean frozen;
+    boolean logAway;
     boolean asynchronous;
     boolean overlaps;
     boolean schedulerRejects;
@@ -107,7 +108,7 @@ final class SimulatedNode implements Leadership {
         this.admissions = new Admissions(() -> NOW, () -> Admissions.refusal(pid, null), new Renewal());
         this.log = stub(ServiceLog.class, (method, arguments) -> switch (method) {
             case "append" -> append((byte[]) arguments[1]);
-            case "readBarrier" -> CompletableFuture.completedFuture(0L);
+            case "readBarrier" -> readBarrier();
             default -> cluster.featureLevel;
         });
         this.jobs = new ScheduledJobs(
@@ -288,8 +289,14 @@ final class SimulatedNode implements Leadership {
         }
     }
 
+    private CompletableFuture<Long> readBarrier() {
+        return suspended || logAway
+                ? CompletableFuture.failedFuture(new AppendException(AppendException.Outcome.NO_LEADER, "simulated"))
+                : CompletableFuture.completedFuture(0L);
+    }
+
     private CompletableFuture<Committed> append(byte[] command) {
-        Fault fault = suspended ? Fault.LOST : faults.get();
+        Fault fault = suspended || logAway ? Fault.LOST : faults.get();
         if (fault == Fault.STALLED) {
             CompletableFuture<Committed> committed = new CompletableFuture<>();
             stalledCommands.add(() -> committed.complete(new Committed(1, cluster.apply(command))));

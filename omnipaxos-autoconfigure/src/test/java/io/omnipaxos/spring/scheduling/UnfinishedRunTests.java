@@ -175,6 +175,109 @@ class UnfinishedRunTests {
     }
 
     @Test
+    void aRunThatHasReturnedFromAPauseIsStillWaitedForAfterAnOutage() {
+        start(false, false);
+
+        duringFirstRun(() -> {
+            first.disconnect();
+            cluster.elect(second);
+            cluster.pass("20s");
+            reconnectFirst();
+            cluster.pass("20s");
+            first.logAway = true;
+            second.suspend();
+            cluster.pass("30s");
+            second.resume();
+            cluster.pass("2s");
+            first.logAway = false;
+            cluster.pass("20s");
+        });
+        cluster.pass("40s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:03:00");
+    }
+
+    @Test
+    void aLivingRunIsStillWaitedForAfterAnOutageThatIsShorterThanTheLease() {
+        start(false, true);
+        cluster.inContact.add(first.pid);
+
+        duringFirstRun(() -> {
+            cluster.elect(second);
+            cluster.pass("20s");
+            first.logAway = true;
+            second.logAway = true;
+            cluster.pass("10s");
+            second.logAway = false;
+            cluster.pass("2s");
+            first.logAway = false;
+            cluster.pass("10s");
+        });
+
+        assertThat(cluster.times()).containsExactly("00:01:00");
+    }
+
+    @Test
+    void theWaitForALivingRunEndsOnAllNodesWhenItsNodeCrashes() {
+        start(false, true);
+        cluster.inContact.add(first.pid);
+
+        duringFirstRun(() -> {
+            cluster.elect(second);
+            cluster.pass("20s");
+            cluster.crash(first);
+        });
+        cluster.pass("10s");
+        look(third);
+
+        assertThat(seen.get(0).runs())
+                .extracting(RunRecord::outcome)
+                .containsExactly(Outcome.INTERRUPTED, Outcome.SUCCEEDED);
+    }
+
+    /** A node that restarts or catches up applies old commands. */
+    @Test
+    void anOldSignOfLifeCostsNoScheduledTime() {
+        start(false, false);
+        duringFirstRun(this::crashFirst);
+        cluster.pass("10s");
+        RunRecord interrupted = cluster.record().runs().get(0);
+        cluster.loseLeader();
+        cluster.pass("60s");
+
+        JobService.append(second.log, JOB, JobCommand.Start.signOfLife(interrupted))
+                .join();
+        cluster.elect(second);
+        cluster.pass("10s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:02:00");
+    }
+
+    @Test
+    void aSignOfLifeThatAnOutageDelaysBeyondItsRunCostsNoScheduledTime() {
+        start(false, false);
+        cluster.inContact.add(first.pid);
+        duringFirstRun(() -> {
+            cluster.elect(second);
+            cluster.pass("40s");
+            first.faults = () -> Fault.STALLED;
+            second.suspend();
+            cluster.pass("5s");
+        });
+        cluster.pass("25s");
+
+        second.resume();
+        cluster.pass("1s");
+        first.commitOldestStalled();
+        cluster.pass("1s");
+        first.faults = () -> Fault.NONE;
+        first.commitStalled();
+        cluster.pass("10s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:02:00");
+    }
+
+    @Test
     void aLateSignOfLifeChangesNothing() {
         start(false, true);
         cluster.pass("20s");
