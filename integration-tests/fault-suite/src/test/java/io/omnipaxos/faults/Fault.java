@@ -485,6 +485,9 @@ enum Fault {
         victim.activate(condition);
         run.proceed(1, 2);
         run.awaitLeaderOtherThan(victim);
+        if (victim.release().equals(Release.current())) {
+            run.awaitNameHoldersOtherThan(victim);
+        }
         run.awaitProgress(run.cluster().nodesExcept(victim));
         victim.deactivate(condition);
     }

@@ -46,9 +46,13 @@ record Run(
 
     /** Returns the node that led most recently. */
     Node leader() {
+        return holder(Workload.LEADERSHIP.subjects());
+    }
+
+    private Node holder(List<String> subjects) {
         Event latest = history.read()
                 .of(Kind.HOLD)
-                .filter(event -> Workload.LEADERSHIP.subjects().contains(event.subject()))
+                .filter(event -> subjects.contains(event.subject()))
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
         return sourceOf(latest);
@@ -65,6 +69,13 @@ record Run(
         polling("another node takes over from " + node.name())
                 .atMost(Progress.BOUND)
                 .until(() -> !leader().equals(node));
+    }
+
+    void awaitNameHoldersOtherThan(Node node) {
+        polling("other nodes take over the names of " + node.name())
+                .atMost(Progress.BOUND)
+                .until(() -> Workload.NAMES.subjects().stream()
+                        .noneMatch(name -> holder(List.of(name)).equals(node)));
     }
 
     /** Waits until a node records a matching event, and returns that node. */
