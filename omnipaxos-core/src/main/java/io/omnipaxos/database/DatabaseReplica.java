@@ -70,7 +70,8 @@ import org.jspecify.annotations.Nullable;
  *       row was never durably deleted, because it is inserted once. So no replica has closed the session (rule 8), its
  *       assignments and tokens are unchanged, and nobody else has acted under them. A deletion that is still on its way
  *       names an older counter and has no effect. Only lost commits can bring a row back, so a lease that has run out
- *       begins again only at the end of an intact log, after each recovery in it has been reported.
+ *       begins again only at the end of an intact log, after each recovery in it has been reported. A replica
+ *       that reconnects before another one has logged the loss can resume until it reads that entry.
  * </ol>
  *
  * <p>If the database does lose commits, a replica notices at its next poll, and verifies with a write that the server is
