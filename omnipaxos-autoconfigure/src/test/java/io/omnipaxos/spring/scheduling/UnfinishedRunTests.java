@@ -18,13 +18,23 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job that runs each minute, whose first run, at 00:01:00, meets an outage or loses its token. */
 class UnfinishedRunTests {
 
+    private static final List<UnaryOperator<SimulatedNode>> SCHEDULES = List.of(
+            node -> node.cron("0 * * * * *"),
+            node -> node.fixedDelay(Duration.ofSeconds(30)),
+            node -> node.fixedRate(Duration.ofSeconds(30), Duration.ZERO));
+
+    private UnaryOperator<SimulatedNode> schedule = SCHEDULES.get(0);
     private SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:50Z", Duration.ofMillis(500));
     private final List<JobStatus> seen = new ArrayList<>();
     private SimulatedNode first;
@@ -391,45 +401,64 @@ class UnfinishedRunTests {
                 .containsExactly("2027-01-01T00:01:00Z", "2027-01-01T00:01:40Z");
     }
 
-    /** Tokens end while runs continue, and nodes stay silent for less than the timeout. */
-    @Test
+    /** Tokens end while runs continue. With the attribute, nodes also stay silent for less than the timeout. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     @Tag("share")
-    void withTheAttributeNoRunsOverlapUnderRandomOutagesAndPauses() {
-        for (int seed = 0; seed < Share.of(20); seed++) {
+    void noRunsOverlapUnderRandomFaultsAndTheJobContinuesAfterThem(boolean waits) {
+        for (int seed = 0; seed < Share.of(12); seed++) {
             Random random = new Random(seed);
             cluster = new SimulatedCluster("2027-01-01T00:00:50Z", Duration.ofMillis(500));
-            start(true, true);
+            schedule = SCHEDULES.get(seed % SCHEDULES.size());
+            start(waits, seed % 2 == 0);
             List<SimulatedNode> nodes = List.of(first, second, third);
             AtomicInteger atWork = new AtomicInteger();
             AtomicInteger most = new AtomicInteger();
             for (SimulatedNode node : nodes) {
+                cluster.inContact.add(node.pid);
                 node.work = () -> {
                     if (most.accumulateAndGet(atWork.incrementAndGet(), Math::max) == 1) {
-                        disturb(random, nodes);
-                        disturb(random, nodes);
+                        disturb(random, nodes, waits);
+                        disturb(random, nodes, waits);
+                        disturb(random, nodes, waits);
                     }
                     atWork.decrementAndGet();
                 };
             }
             for (int round = 0; round < 8; round++) {
-                disturb(random, nodes);
+                disturb(random, nodes, waits);
             }
+            nodes.forEach(node -> node.work = () -> {});
+            int started = cluster.started.size();
+            cluster.pass("70s");
 
-            assertThat(most).as("seed %d", seed).hasValue(1);
-            assertThat(cluster.times()).as("seed %d", seed).doesNotHaveDuplicates();
+            assertThat(most.get()).as("seed %d", seed).isLessThanOrEqualTo(1);
+            assertThat(cluster.started).as("seed %d", seed).hasSizeGreaterThan(started);
+            assertThat(cluster.started.stream().map(SimulatedCluster.Started::scheduled))
+                    .as("seed %d", seed)
+                    .doesNotHaveDuplicates();
+            assertThat(outcomes()).as("seed %d", seed).containsOnly(Outcome.SUCCEEDED);
         }
     }
 
-    private void disturb(Random random, List<SimulatedNode> nodes) {
+    private void disturb(Random random, List<SimulatedNode> nodes, boolean pauses) {
         SimulatedNode leader = cluster.leader;
         Duration length = Duration.ofSeconds(random.nextInt(90));
         SimulatedNode next = nodes.get(random.nextInt(nodes.size()));
+        if (random.nextInt(4) == 0) {
+            CompletableFuture<Void> unused = next.jobs.requestRun(JOB);
+        }
         if (random.nextBoolean()) {
+            nodes.forEach(node -> node.logAway = true);
+            cluster.pass(Duration.ofSeconds(random.nextInt(8)));
             leader.suspend();
             cluster.pass(length);
+            leader.logAway = false;
             leader.resume();
+            cluster.pass("1s");
+            nodes.forEach(node -> node.logAway = false);
         } else if (!next.frozen && !leader.frozen) {
-            leader.frozen = next != leader;
+            leader.frozen = pauses && next != leader;
             cluster.elect(next);
             cluster.pass(length);
             leader.frozen = false;
@@ -459,7 +488,7 @@ class UnfinishedRunTests {
         SimulatedNode node = cluster.node();
         node.options = new JobOptions(
                 JOB, "", false, reruns, Duration.ofMinutes(waits ? 10 : 0), waits, JobScope.Annotated.INSTANCE);
-        return node.cron("0 * * * * *");
+        return schedule.apply(node);
     }
 
     /** Returns when that run has ended. */
