@@ -39,7 +39,7 @@ final class Grant {
 
     private final Supplier<LeaseState> lease;
     private volatile boolean released;
-    private volatile LeaseState stateAtRelease = LeaseState.HELD;
+    private volatile boolean endedBeforeRelease;
     private volatile boolean hasTransactions;
 
     Grant(FencingSettings settings, Resource resource, long token, Supplier<LeaseState> lease, @Nullable JobRun run) {
@@ -116,7 +116,7 @@ final class Grant {
 
     /** The call of a lock has ended, so tasks that inherited the grant can begin no more transactions. */
     void release() {
-        stateAtRelease = lease.get();
+        endedBeforeRelease = lease.get() == LeaseState.ENDED;
         released = true;
     }
 
@@ -132,7 +132,7 @@ final class Grant {
         if (!released) {
             return state;
         }
-        return isJoined && settings.hasEnded().test(token) ? LeaseState.ENDED : stateAtRelease;
+        return endedBeforeRelease || (isJoined && settings.hasEnded().test(token)) ? LeaseState.ENDED : LeaseState.HELD;
     }
 
     boolean isStopped() {

@@ -64,6 +64,20 @@ class OpenTransactionsTests {
     }
 
     @Test
+    void joinedTransactionAlsoOutlastsACallThatEndsDuringASuspension() {
+        Grant grant = grant(Resource.Kind.LOCK);
+        entry.watch(grant, true);
+        state.set(LeaseState.SUSPENDED);
+        grant.release();
+        state.set(LeaseState.ENDED);
+        assertThat(abortsAt(0, 100)).isZero();
+
+        hasEnded.set(true);
+
+        assertThat(abortsAt(200, 201)).isOne();
+    }
+
+    @Test
     void lazyConnectionIsAbortedOnceItHasATarget() {
         AtomicBoolean isConnected = new AtomicBoolean();
         open.entry(isConnected::get, aborts::incrementAndGet).watch(grant(Resource.Kind.LOCK), false);
