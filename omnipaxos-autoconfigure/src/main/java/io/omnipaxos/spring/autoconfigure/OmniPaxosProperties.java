@@ -336,8 +336,8 @@ public record OmniPaxosProperties(
      * @param gracePeriod Maximum delay with which the next leader still runs a cron time, not counting the drain.
      * @param timeout How long a run may take, unless its annotation sets a timeout. Zero means no timeout. Defaults to
      *     no timeout.
-     * @param maxKeys Maximum number of keys of one keyed job. A longer list is rejected, and the previous list stays in
-     *     use.
+     * @param maxKeys Maximum number of keys of one keyed job. Of a longer list, the keys that have run before
+     *     continue, and then those that are due first.
      * @param keyRemovalDelay How long the record of a key is kept after no node lists it; at least four refresh intervals. A key
      *     supplier must return within half of that time.
      * @param adjustForDaylightSaving Whether a cron job runs once at a time of day that daylight saving leaves out or repeats. If

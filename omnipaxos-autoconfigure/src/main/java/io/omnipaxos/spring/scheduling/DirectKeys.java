@@ -4,12 +4,14 @@ import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.Assert;
 
 /** Finds the keys for {@link DirectRuns}. It calls a supplier on the calling thread, so that it sees a test's transaction. */
 final class DirectKeys {
@@ -43,7 +45,11 @@ final class DirectKeys {
 
     KeyList list(String job) {
         KeyedDeclaration declaration = declaration(job);
-        return KeyList.NONE.next(declaration.supply(), declaration.clock().millis());
+        List<JobKey> keys = declaration.supply();
+        Assert.state(
+                keys.size() <= declaration.limit().keys(),
+                () -> declaration.limit().describe(keys.size()));
+        return KeyList.NONE.next(keys, declaration.clock().millis());
     }
 
     /** Returns the leadership of a valid key, once this node holds it or has waited in vain. The node stays a candidate for it. */

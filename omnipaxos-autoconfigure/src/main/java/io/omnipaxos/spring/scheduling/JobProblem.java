@@ -54,7 +54,7 @@ public record JobProblem(Reason reason, Instant since, Duration duration, String
         /** A key of a keyed job has an invalid text or schedule. */
         INVALID_KEY("the key is invalid and does not run. Correct it in the data that the key supplier reads"),
         /** This node cannot list the keys of a keyed job. */
-        KEYS_NOT_LISTED("this node cannot list its keys, and keeps the last list");
+        KEYS_NOT_LISTED("this node cannot list all of its keys, and continues with those that it has");
 
         private final String text;
 

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.scheduling;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +23,15 @@ record KeyList(long began, Map<String, Valid> valid, Map<String, Invalid> invali
 
     /** Checks the next result. Parses only the schedules that this list does not have. */
     KeyList next(Collection<? extends @Nullable JobKey> keys, long nextBegan) {
+        return next(keys, List.of(), nextBegan);
+    }
+
+    /** @param retained keys that are listed, but beyond the limit */
+    KeyList next(Collection<? extends @Nullable JobKey> keys, List<String> retained, long nextBegan) {
         Map<String, Valid> accepted = new HashMap<>();
         Map<String, String> errors = new HashMap<>();
         Map<String, String> badTexts = new HashMap<>();
+        retained.forEach(key -> badTexts.put(key, "The job has more keys than its limit"));
         for (JobKey key : keys) {
             String text = key == null ? "" : key.key();
             if (key == null || text.isBlank()) {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,11 +19,12 @@ final class KeyListing {
     /** With this many calls that have ignored their interrupt, no further one starts. */
     static final int MAX_CALLS = 3;
 
+    private static final String EXCESS = "excess";
     private static final long MAX_RETRY_MILLIS = 10_000;
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private final KeyedDeclaration job;
-    private final ObjLongConsumer<List<JobKey>> target;
+    private final Target target;
     private final List<Call> unfinished = new ArrayList<>();
 
     /** The call whose result is awaited. */
@@ -37,8 +37,14 @@ final class KeyListing {
     private volatile @Nullable JobProblem problem;
     private volatile @Nullable Instant listedAt;
 
-    /** @param target applies the keys of a call that began at the given time */
-    KeyListing(KeyedDeclaration job, ObjLongConsumer<List<JobKey>> target) {
+    interface Target {
+
+        /** Applies the keys of a call that began at the given time. Returns why some of them are not served, or null. */
+        @Nullable
+        String apply(List<JobKey> keys, long began);
+    }
+
+    KeyListing(KeyedDeclaration job, Target target) {
         this.job = job;
         this.target = target;
     }
@@ -173,7 +179,9 @@ final class KeyListing {
         if (!kind.equals(loggedKind)) {
             loggedKind = kind;
             LOGGER.warn(
-                    "Could not list the keys of the job {}, so this node keeps its last list. {}",
+                    kind.equals(EXCESS)
+                            ? "Only some keys of the job {} run: those that have run before, and those that are due first. {}"
+                            : "Could not list the keys of the job {}, so this node keeps its last list. {}",
                     job.name(),
                     KeyText.printable(detail),
                     failure);
@@ -222,17 +230,18 @@ final class KeyListing {
         @Override
         public void run() {
             Throwable failure = null;
+            String excess = null;
             try {
                 if (proceeds(false)) {
                     List<JobKey> keys = job.supply();
                     if (proceeds(true)) {
-                        target.accept(keys, began);
+                        excess = target.apply(keys, began);
                     }
                 }
             } catch (Throwable thrown) {
                 failure = thrown;
             }
-            boolean succeeded = end(failure);
+            boolean succeeded = end(failure, excess);
             ended.complete(null);
             if (succeeded) {
                 result.complete(null);
@@ -247,7 +256,7 @@ final class KeyListing {
             }
         }
 
-        private boolean end(@Nullable Throwable failure) {
+        private boolean end(@Nullable Throwable failure, @Nullable String excess) {
             long now = job.clock().millis();
             synchronized (KeyListing.this) {
                 unfinished.remove(this);
@@ -259,11 +268,15 @@ final class KeyListing {
                     fail(result, failure.getClass().getName(), describe(failure), failure, now);
                     return false;
                 }
+                listedAt = Instant.ofEpochMilli(now);
+                if (excess != null) {
+                    fail(result, EXCESS, excess, null, now);
+                    return false;
+                }
                 if (problem != null) {
                     LOGGER.info("The keys of the job {} are listed again", job.name());
                 }
                 endedAt = now;
-                listedAt = Instant.ofEpochMilli(now);
                 problem = null;
                 loggedKind = null;
                 return true;

@@ -42,17 +42,16 @@ record KeyedDeclaration(
         boolean forget(String key);
     }
 
-    /** Calls the supplier, and checks the size of its result. */
     List<JobKey> supply() {
         Collection<JobKey> listed = keys.get();
         if (listed == null) {
             throw new IllegalStateException("The key supplier returned null. Return an empty list for no keys");
         }
-        if (listed.size() > maxKeys) {
-            throw new IllegalStateException("The key supplier returned " + listed.size() + " keys, but"
-                    + " omnipaxos.scheduling.max-keys is " + maxKeys + ". List fewer keys, or raise the limit");
-        }
         return new ArrayList<>(listed);
+    }
+
+    KeyLimit limit() {
+        return new KeyLimit(maxKeys, Runtime.getRuntime().maxMemory());
     }
 
     /** For how long no node must have wanted a key before its record is removed. */

@@ -6,6 +6,7 @@ import io.omnipaxos.leadership.Leadership;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** One keyed job on this node: passes each list of keys to their jobs and to the removal of records. Thread-safe. */
 final class KeyedJobRunner {
@@ -107,9 +108,12 @@ final class KeyedJobRunner {
         removal.tick();
     }
 
-    private void apply(List<JobKey> keys, long began) {
+    private @Nullable String apply(List<JobKey> keys, long began) {
+        KeyLimit.Selection selection = declaration
+                .limit()
+                .select(keys, key -> environment.records().record(KeyNames.jobName(name(), key)), began);
         KeyList former = group.list();
-        KeyList next = former.next(keys, began);
+        KeyList next = former.next(selection.served(), selection.retained(), began);
         next.invalid().forEach((key, invalid) -> {
             if (!invalid.equals(former.invalid().get(key))) {
                 declaration
@@ -121,8 +125,11 @@ final class KeyedJobRunner {
             }
         });
         long now = declaration.clock().millis();
-        instants.listed(former, next, now, declaration.recordsTimes() && record.isHolder());
+        // The limit can drop an instant that the supplier still lists.
+        boolean logs = declaration.recordsTimes() && record.isHolder() && selection.excess() == null;
+        instants.listed(former, next, now, logs);
         removal.listed(next, now);
         group.apply(next);
+        return selection.excess();
     }
 }

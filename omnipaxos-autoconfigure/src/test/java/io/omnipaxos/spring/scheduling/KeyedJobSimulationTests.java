@@ -304,6 +304,44 @@ class KeyedJobSimulationTests {
     }
 
     @Test
+    void aNewNodeWithTooManyKeysContinuesTheKnownOnesAndWorksOffDueInstants() {
+        keys.maxKeys = 3;
+        keys.put(every("y", 10), every("z", 10));
+        Node old = keys.node();
+        keys.pass("2s");
+        keys.put(JobKey.at("a", at("59:00")), JobKey.at("b", at("00:01")), JobKey.at("c", Instant.EPOCH));
+        old.crash();
+        keys.started.clear();
+
+        Node node = keys.node();
+        keys.pass("15s");
+        assertThat(keys.started).extracting(Started::key).containsOnly("c", "y", "z");
+        assertThat(node.summary().listingError()).contains("returned 5 keys");
+
+        keys.table.remove("c");
+        keys.pass("15s");
+        assertThat(keys.started).extracting(Started::key).containsOnlyOnce("b", "c");
+    }
+
+    @Test
+    void anInstantBeyondALoweredLimitKeepsItsRecord() {
+        keys.put(JobKey.at("a", Instant.EPOCH), JobKey.at("b", Instant.EPOCH));
+        Node first = keys.node();
+        keys.pass("2s");
+        first.crash();
+
+        keys.maxKeys = 1;
+        Node limited = keys.node();
+        keys.pass("10m");
+        limited.crash();
+        keys.maxKeys = 2;
+        keys.node();
+        keys.pass("1m");
+
+        assertThat(keys.started).extracting(Started::key).containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
     void aThousandRefreshesListTheKeysOnAllNodesAFewTimes() {
         keys.options = keys.options.refreshInterval(Duration.ofHours(1));
         Node asked = keys.node();
