@@ -4,6 +4,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -17,6 +18,9 @@ final class KeySchedules {
 
     /** The record stores the expression with each run. */
     private static final int MAX_EXPRESSION_LENGTH = 500;
+
+    /** Spring's Sunday can be 0, which Quartz does not have. */
+    private static final Pattern QUARTZ_WEEKDAY = Pattern.compile("(\\S+\\s+){3}\\?\\s+\\S+\\s+[1-7]\\S*");
 
     private static final int MAX_ZONE_LENGTH = 100;
     private static final Instant LAST_INSTANT = Instant.parse("9999-12-31T23:59:59.999Z");
@@ -47,6 +51,12 @@ final class KeySchedules {
         return schedule;
     }
 
+    /** Whether the expression has the question mark of Quartz and a numeric day of the week, which Quartz counts differently. */
+    static boolean mayCountWeekdaysAsQuartz(JobKey key) {
+        return key.value() instanceof String expression
+                && QUARTZ_WEEKDAY.matcher(expression.strip()).matches();
+    }
+
     private static Schedule cron(String expression, @Nullable String zone) {
         if (expression.equals(Scheduled.CRON_DISABLED)) {
             return OFF;
@@ -55,9 +65,15 @@ final class KeySchedules {
             throw new IllegalArgumentException(
                     "Its cron expression has more than " + MAX_EXPRESSION_LENGTH + " characters");
         }
-        if (expression.split("\\s+", -1).length == 5) {
+        String[] fields = expression.split("\\s+", -1);
+        if (fields.length == 5) {
+            boolean hasBothDays = !fields[2].matches("[*?].*") && !fields[4].matches("[*?].*");
             throw new IllegalArgumentException("The cron expression '" + expression
-                    + "' has five fields, but the first of six is the second. Use '0 " + expression + "'");
+                    + "' has five fields, but the first of six is the second. "
+                    + (hasBothDays
+                            ? "Unix cron runs if the day of the month or the day of the week matches, and Spring only if"
+                                    + " both do. Use a key with six fields for each of the two"
+                            : "Use '0 " + expression + "'"));
         }
         ZoneId id = zone(zone);
         try {

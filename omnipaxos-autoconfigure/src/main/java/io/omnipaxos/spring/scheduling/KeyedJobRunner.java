@@ -124,6 +124,17 @@ final class KeyedJobRunner {
                                 invalid.error());
             }
         });
+        next.valid().forEach((key, valid) -> {
+            if (!valid.equals(former.valid().get(key)) && KeySchedules.mayCountWeekdaysAsQuartz(valid.source())) {
+                declaration
+                        .log()
+                        .warn(
+                                "The job {} has the schedule '{}', whose day of the week is a number. 1 is Monday here, but"
+                                        + " Sunday in Quartz. Use names such as MON-FRI",
+                                KeyNames.jobName(name(), key),
+                                valid.schedule());
+            }
+        });
         long now = declaration.clock().millis();
         // The limit can drop an instant that the supplier still lists.
         boolean logs = declaration.recordsTimes() && record.isHolder() && selection.excess() == null;

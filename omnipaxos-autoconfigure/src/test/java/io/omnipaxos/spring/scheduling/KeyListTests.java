@@ -38,6 +38,7 @@ class KeyListTests {
                 arguments(JobKey.cron("k", "", UTC), "cron expression is invalid"),
                 arguments(JobKey.cron("k", "0 0 25 * * *", UTC), "cron expression is invalid"),
                 arguments(JobKey.cron("k", "30 2 * * MON", UTC), "Use '0 30 2 * * MON'"),
+                arguments(JobKey.cron("k", "0 0 1 * 1", UTC), "Use a key with six fields for each of the two"),
                 arguments(JobKey.cron("k", "0 0 0 30 2 *", UTC), "has no time"),
                 arguments(JobKey.cron("k", "1,".repeat(300) + DAILY, UTC), "more than 500 characters"),
                 arguments(JobKey.cron("k", DAILY, "Europe/Atlantis"), "'Europe/Atlantis' is unknown"),

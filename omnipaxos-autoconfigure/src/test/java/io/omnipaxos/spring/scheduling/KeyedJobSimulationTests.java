@@ -342,6 +342,19 @@ class KeyedJobSimulationTests {
     }
 
     @Test
+    void aWeekdayThatQuartzCountsDifferentlyIsReportedOnce(CapturedOutput output) {
+        keys.put(
+                JobKey.cron("quartz", "0 0 8 ? * 2-6", "UTC"),
+                JobKey.cron("named", "0 0 8 ? * MON#2", "UTC"),
+                JobKey.cron("spring", "0 0 8 * * 1-5", "UTC"));
+        keys.node();
+        keys.pass("20s");
+
+        assertThat(lines(output, "WARN", "Sunday in Quartz")).isOne();
+        assertThat(lines(output, "WARN", "export/quartz")).isOne();
+    }
+
+    @Test
     void aThousandRefreshesListTheKeysOnAllNodesAFewTimes() {
         keys.options = keys.options.refreshInterval(Duration.ofHours(1));
         Node asked = keys.node();
