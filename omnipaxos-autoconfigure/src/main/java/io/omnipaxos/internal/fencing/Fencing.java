@@ -70,6 +70,11 @@ public final class Fencing {
         return beans.getBeanProvider(Fencing.class).getIfAvailable(() -> UNAVAILABLE);
     }
 
+    /** Returns whether the calling thread's state can select the database or schema of a transaction. */
+    public static boolean hasTenants(ConfigurableListableBeanFactory beans) {
+        return JDBC_PRESENT && TenantSelection.isInUse(beans);
+    }
+
     /**
      * Continues an admitted leader-only call, outside its transaction.
      *

@@ -10,8 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.transaction.TransactionManager;
 
-/** Finds out whether a transaction is bound to a tenant when it begins, which is before a keyed job's handler can select one. */
+/** Finds out whether a transaction is bound to the tenant of its thread when it begins. */
 final class TenantSelection {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
@@ -22,7 +24,20 @@ final class TenantSelection {
 
     private TenantSelection() {}
 
-    /** Returns a fault if the selection is certain, and warns if a proxy could make one. */
+    /** Whether any existing data source or transaction manager selects a tenant. Creates no bean. */
+    static boolean isInUse(ConfigurableListableBeanFactory beans) {
+        return singletons(beans, DataSource.class).anyMatch(TransactionManagers::isRouting)
+                || singletons(beans, TransactionManager.class).anyMatch(TenantSelection::hasHibernateTenants);
+    }
+
+    private static <T> Stream<T> singletons(ConfigurableListableBeanFactory beans, Class<T> type) {
+        return Stream.of(beans.getBeanNamesForType(type, false, false))
+                .flatMap(name -> Stream.ofNullable(beans.getSingleton(name)))
+                .filter(type::isInstance)
+                .map(type::cast);
+    }
+
+    /** For a keyed job, whose handler selects a tenant too late. Returns a fault if the selection is certain, and warns if a proxy could make one. */
     static List<StartupFault> check(String job, Object manager, DataSource dataSource) {
         boolean isRouting = TransactionManagers.isRouting(dataSource);
         if (isRouting || hasHibernateTenants(manager)) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,19 +19,32 @@ final class RunOnceArguments {
 
     private final Map<String, Integer> firstHashes = new ConcurrentHashMap<>();
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
+    private final Set<String> repeated = ConcurrentHashMap.newKeySet();
 
-    void check(RunOnceMethod method, @Nullable Object[] arguments) {
+    /** @param hasTenants whether a thread can select a tenant without an argument */
+    void check(RunOnceMethod method, @Nullable Object[] arguments, BooleanSupplier hasTenants) {
         int hash = Arrays.stream(arguments)
                 .filter(Objects::nonNull)
                 .filter(argument -> !(argument instanceof EventObject))
                 .mapToInt(RunOnceArguments::hash)
                 .reduce(0, (sum, next) -> 31 * sum + next);
-        if (firstHashes.computeIfAbsent(method.id(), id -> hash) != hash && reported.add(method.id())) {
+        Integer first = firstHashes.putIfAbsent(method.id(), hash);
+        if (first != null && first != hash) {
+            warn(method, "with different arguments", "argument, such as a tenant");
+        } else if (first != null && repeated.add(method.id()) && hasTenants.getAsBoolean()) {
+            warn(method, "again in an application with several tenants", "tenant");
+        }
+    }
+
+    private void warn(RunOnceMethod method, String how, String unit) {
+        if (reported.add(method.id())) {
             LOGGER.warn(
-                    "The @RunOnce method {} is called with different arguments, but its id '{}' runs only once in all."
-                            + " To run it once for each argument, such as a tenant, use RunOnceTasks with an id for each",
+                    "The @RunOnce method {} is called {}, but its id '{}' runs only once in all. To run it once for each {},"
+                            + " use RunOnceTasks with an id for each",
                     method.candidate().description(),
-                    method.id());
+                    how,
+                    method.id(),
+                    unit);
         }
     }
 

@@ -115,7 +115,7 @@ final class RunOnceInterceptor implements MethodInterceptor {
         if (!faults.isEmpty()) {
             throw new OmniPaxosStartupException(faults);
         }
-        arguments.check(method, invocation.getArguments());
+        arguments.check(method, invocation.getArguments(), () -> Fencing.hasTenants(beans.get()));
         RunOnceRunner.Work<Throwable> work = attempt -> {
             ((ProxyMethodInvocation) invocation).setUserAttribute(ATTEMPT, attempt);
             MethodEntry.reportTo(attempt.progress(), Guard.RUN_ONCE, invocation);

@@ -7,12 +7,15 @@ import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.util.EventObject;
 import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 @ExtendWith(OutputCaptureExtension.class)
 class RunOnceArgumentsTests {
@@ -35,6 +38,29 @@ class RunOnceArgumentsTests {
 
             assertThat(output).containsOnlyOnce(WARNING).contains("RunOnceTasks");
         });
+    }
+
+    @Test
+    void warnsOfARepeatedCallIfTheThreadSelectsTheDatabase(CapturedOutput output) {
+        AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return "tenant";
+            }
+        };
+        routing.setTargetDataSources(Map.of());
+        runner.withBean(Migration.class)
+                .withBean(DataSource.class, () -> routing)
+                .run(context -> {
+                    Migration migration = context.getBean(Migration.class);
+                    migration.migrate("a", new EventObject(1));
+                    assertThat(output).doesNotContain("RunOnceTasks");
+
+                    migration.migrate("a", new EventObject(2));
+                    migration.migrate("a", new EventObject(3));
+
+                    assertThat(output).containsOnlyOnce("is called again in an application with several tenants");
+                });
     }
 
     @Test
