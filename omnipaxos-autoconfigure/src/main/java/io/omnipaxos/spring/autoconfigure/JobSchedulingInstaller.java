@@ -2,7 +2,6 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.spring.scheduling.JobSchedulingPostProcessor;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -11,7 +10,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
-/** Replaces the processor that {@code @EnableScheduling} declares by its subclass. It does not enable scheduling. */
+/** Replaces the processor that {@code @EnableScheduling} declares by its subclass. It does not enable scheduling. {@link UnscheduledJobsCheck} verifies the effect. */
 final class JobSchedulingInstaller implements BeanDefinitionRegistryPostProcessor {
 
     /** The compiler inlines the constant, whose value differs in Spring Framework 6. */
@@ -32,11 +31,6 @@ final class JobSchedulingInstaller implements BeanDefinitionRegistryPostProcesso
             replacement.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
             registry.removeBeanDefinition(name);
             registry.registerBeanDefinition(name, replacement);
-        } else if (!JobSchedulingPostProcessor.class.getName().equals(existing.getBeanClassName())) {
-            LoggerFactory.getLogger(JobSchedulingInstaller.class)
-                    .warn(
-                            "Runs of leader-only scheduled methods are not recorded, because the application defines its own"
-                                    + " processor for @Scheduled. Use @EnableScheduling instead");
         }
     }
 }

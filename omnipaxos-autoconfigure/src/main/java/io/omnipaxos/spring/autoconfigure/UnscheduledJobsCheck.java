@@ -4,6 +4,7 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.guard.LeaderOnlyRules;
 import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.node.BeanLeadership;
+import io.omnipaxos.spring.scheduling.JobSchedulingPostProcessor;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ReflectionUtils;
 
-/** Warns at startup of leader-only scheduled methods that Spring has not scheduled. No job exists for them that could be overdue. */
+/** Warns at startup of leader-only scheduled methods that have not become jobs, and so cannot be reported as overdue. */
 final class UnscheduledJobsCheck implements ApplicationListener<ContextRefreshedEvent> {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(UnscheduledJobsCheck.class);
@@ -57,7 +58,19 @@ final class UnscheduledJobsCheck implements ApplicationListener<ContextRefreshed
                 lazy.addAll(jobs);
             }
         });
-        if (!all.isEmpty() && !isSchedulingEnabled()) {
+        List<String> processors =
+                List.of(beanFactory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false));
+        List<String> foreign = processors.stream()
+                .filter(name -> !beanFactory.isTypeMatch(name, JobSchedulingPostProcessor.class))
+                .toList();
+        if (!all.isEmpty() && !foreign.isEmpty()) {
+            LOGGER.warn(
+                    "The jobs {} have no run records and no timeouts, because the application defines its own processor for"
+                            + " @Scheduled: {}. Remove that bean, and use @EnableScheduling",
+                    all,
+                    foreign);
+        }
+        if (!all.isEmpty() && processors.isEmpty()) {
             LOGGER.atLevel(isSwitchedOffByCondition() ? Level.INFO : Level.WARN)
                     .log(
                             "The jobs {} do not run on this node, because scheduling is not enabled. Add @EnableScheduling to"
@@ -92,10 +105,6 @@ final class UnscheduledJobsCheck implements ApplicationListener<ContextRefreshed
             // Spring does not need the expression either until it schedules the method.
             return false;
         }
-    }
-
-    private boolean isSchedulingEnabled() {
-        return beanFactory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
     }
 
     /** Whether a class of the application has {@code @EnableScheduling}, and a condition such as a property has left it out. */

@@ -148,6 +148,12 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         }
         SchedulerThreads threads = new SchedulerThreads(target);
         threads.start();
+        if (threads.isFixed() && !declaration.options().timeout().isZero()) {
+            LOGGER.warn(
+                    "The job {} has a timeout, but a run that ignores it keeps a thread that the executor of its scheduler cannot"
+                            + " replace. Use Executors.newScheduledThreadPool or a ThreadPoolTaskScheduler",
+                    declaration.options().name());
+        }
         if (task instanceof IntervalTask && schedule.isRecorded() && threads.wrapsOnlyPeriodicTasks()) {
             LOGGER.warn(
                     "The scheduler {} overrides the scheduling of periodic tasks, which does not apply to the job {}."

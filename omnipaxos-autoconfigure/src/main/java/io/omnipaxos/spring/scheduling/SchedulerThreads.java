@@ -4,6 +4,8 @@ import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +56,19 @@ record SchedulerThreads(TaskScheduler scheduler) {
             ScheduledThreadPoolExecutor pool = pool();
             if (pool != null && pool.getPoolSize() == 0) {
                 pool.prestartCoreThread();
+            } else if (scheduler instanceof ConcurrentTaskScheduler adapter && isFixed()) {
+                adapter.getConcurrentExecutor().execute(() -> {});
             }
-        } catch (IllegalStateException notInitialized) {
-            // A subclass may run its tasks without the pool.
+        } catch (IllegalStateException | RejectedExecutionException unusable) {
+            // A subclass may run its tasks without the pool, and a job reports a scheduler that rejects it.
         }
+    }
+
+    /** Whether the scheduler has an executor that cannot get spare threads, such as a single-thread one. */
+    boolean isFixed() {
+        return scheduler instanceof ConcurrentTaskScheduler adapter
+                && adapter.getConcurrentExecutor() instanceof ScheduledExecutorService
+                && pool() == null;
     }
 
     /** Makes up for threads that abandoned runs hold, or takes that back with a negative count. */

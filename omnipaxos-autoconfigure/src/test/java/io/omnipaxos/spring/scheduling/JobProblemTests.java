@@ -16,7 +16,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,6 +35,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.NoOpTaskScheduler;
 
@@ -105,6 +111,34 @@ class JobProblemTests {
     }
 
     @Test
+    void anOwnProcessorIsNamed(CapturedOutput output) {
+        node().withBean("billing", Billing.class)
+                .withBean("scheduling", ScheduledAnnotationBeanPostProcessor.class)
+                .run(context -> assertThat(output)
+                        .contains("The jobs [billing.bill] have no run records and no timeouts", "[scheduling]"));
+    }
+
+    @Test
+    void aSingleThreadThatCannotBeReplacedIsStartedAndNamed(CapturedOutput output) {
+        List<Thread> threads = new CopyOnWriteArrayList<>();
+        ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(task -> {
+            threads.add(new Thread(task));
+            return threads.get(0);
+        });
+        try {
+            node().withUserConfiguration(Scheduling.class)
+                    .withBean("yearly", Yearly.class)
+                    .withBean(SchedulingConfigurer.class, () -> tasks -> tasks.setScheduler(executor))
+                    .run(context -> {
+                        assertThat(threads).singleElement().matches(Thread::isAlive);
+                        assertThat(output).contains("The job yearly.close has a timeout", "newScheduledThreadPool");
+                    });
+        } finally {
+            executor.shutdownNow();
+        }
+    }
+
+    @Test
     void aLazyBeanThatNobodyUsesIsReported(CapturedOutput output) {
         node().withBean("billing", Billing.class)
                 .withBean("reports", Billing.class, Billing::new, definition -> definition.setLazyInit(true))
@@ -173,6 +207,13 @@ class JobProblemTests {
         @LeaderOnly
         @Scheduled(cron = "${remind.cron:-}")
         void remind() {}
+    }
+
+    static class Yearly {
+
+        @LeaderOnly(timeout = "1h")
+        @Scheduled(cron = "@yearly")
+        void close() {}
     }
 
     @EnableScheduling
