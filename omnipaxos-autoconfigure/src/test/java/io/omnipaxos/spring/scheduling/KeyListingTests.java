@@ -40,7 +40,10 @@ class KeyListingTests {
                         new KeyedLog("export", clock),
                         clock,
                         task -> new Thread(task).start()),
-                (keys, began) -> applied.add(began));
+                (keys, began) -> {
+                    applied.add(began);
+                    return null;
+                });
         listing.start();
         return listing;
     }
