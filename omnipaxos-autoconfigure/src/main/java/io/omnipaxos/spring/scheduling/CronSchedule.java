@@ -160,6 +160,10 @@ final class CronSchedule implements Schedule {
             return pass(record, previous.startedAt(), Reason.PREVIOUS_RUN, context);
         }
         if (isExpired(time, record, situation)) {
+            if (times.after(time) > now && time <= context.batchUntil().getAsLong()) {
+                // It was waiting behind other keys when the gap began.
+                return new Adjustment(record.cursor(), now, null);
+            }
             long last = times.latest(record.cursor(), Math.min(situation.gapEnd(), now - situation.gracePeriod() - 1));
             long until = situation.mayCatchUp() ? last - 1 : last;
             if (time <= until) {

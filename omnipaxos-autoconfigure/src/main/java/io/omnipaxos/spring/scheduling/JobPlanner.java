@@ -192,7 +192,10 @@ final class JobPlanner {
                 record,
                 () -> sharedTimes(record, schedule.key()),
                 this::undeclaredUntil,
-                Math.max(pausedUntil, options.scope().pausedUntil()));
+                Math.max(pausedUntil, options.scope().pausedUntil()),
+                () -> options.scope()
+                        .lastStartBefore(
+                                tenure.gapEnd() - environment.gracePeriod().toMillis()));
     }
 
     private SharedTimes sharedTimes(JobRecord record, String key) {

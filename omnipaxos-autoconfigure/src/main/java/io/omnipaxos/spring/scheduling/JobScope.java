@@ -47,6 +47,11 @@ interface JobScope {
         return Schedule.LONG_AGO;
     }
 
+    /** When any key of the keyed job last started a run before a time. */
+    default long lastStartBefore(long time) {
+        return Schedule.LONG_AGO;
+    }
+
     /** Whether this node may adopt the record and start runs. */
     default boolean mayServe(JobRecord record) {
         return true;

@@ -32,6 +32,7 @@ final class KeyGroup {
 
     private static final int REVIEWS_WHILE_FRESH = 4;
     private static final long UNSTARTED_PER_THREAD = 2;
+    private static final long SCAN_MILLIS = 1000;
 
     private final KeyedDeclaration declaration;
     private final JobEnvironment environment;
@@ -54,6 +55,11 @@ final class KeyGroup {
 
     /** When this node's lists lost a key with a cron schedule, for as long as the key may keep its record. */
     private final Map<String, Long> removedAt = new HashMap<>();
+
+    /** All keys ask after a gap, so they share one scan for each second. */
+    private volatile LastStart lastStart = new LastStart(Schedule.LONG_AGO, Schedule.LONG_AGO);
+
+    private record LastStart(long before, long time) {}
 
     private boolean paused;
     private long reviewedAt = Schedule.LONG_AGO;
@@ -287,6 +293,22 @@ final class KeyGroup {
         @Override
         public long pausedUntil() {
             return parent.pausedUntil();
+        }
+
+        @Override
+        public long lastStartBefore(long time) {
+            LastStart known = lastStart;
+            if (Math.abs(time - known.before()) >= SCAN_MILLIS) {
+                known = new LastStart(
+                        time,
+                        KeyReport.recordsOf(declaration.name(), environment).values().stream()
+                                .flatMap(record -> record.runs().stream())
+                                .mapToLong(run -> run.claim().startedAt())
+                                .filter(start -> start < time)
+                                .reduce(Schedule.LONG_AGO, Math::max));
+                lastStart = known;
+            }
+            return known.time();
         }
 
         /** A leader of release 0.3.0, which level 2 allows, does not know that a key expires with its job. */

@@ -87,8 +87,14 @@ sealed interface Schedule permits CronSchedule, InstantSchedule, PeriodicSchedul
      * @param shared the times that this schedule shares with the others; evaluated only if one is due
      * @param undeclaredUntil until when, as far as this node knows, there was a leader that lacked the job
      * @param pausedUntil when, as far as this node has seen, the latest pause ended
+     * @param batchUntil until when other keys of the same job were started before the gap
      */
-    record Context(JobRecord job, Supplier<SharedTimes> shared, LongSupplier undeclaredUntil, long pausedUntil) {
+    record Context(
+            JobRecord job,
+            Supplier<SharedTimes> shared,
+            LongSupplier undeclaredUntil,
+            long pausedUntil,
+            LongSupplier batchUntil) {
 
         Reason missedBecause(long time) {
             return time <= undeclaredUntil.getAsLong() ? Reason.NOT_DECLARED : Reason.NO_LEADER;

@@ -467,6 +467,27 @@ class KeyedJobSimulationTests {
     }
 
     @Test
+    void aBatchThatHasBegunContinuesAfterALongGap() {
+        keys.options = keys.options.concurrency(1);
+        IntStream.range(0, 30).forEach(i -> keys.put(JobKey.cron("k" + i, "10 0 * * * *", UTC)));
+        keys.put(JobKey.cron("during the gap", "0 5 * * * *", UTC));
+        Node first = keys.node();
+        first.work = key -> {
+            keys.pass("1s");
+            if (keys.started.size() == 3) {
+                first.crash();
+            }
+        };
+        keys.pass("10m");
+
+        Node next = keys.node();
+        keys.pass("1m");
+
+        assertThat(keys.started).extracting(Started::scheduled).hasSize(30).containsOnly(at("00:10"));
+        assertThat(next.jobs.find(JOB).orElseThrow().totals().missed()).isOne();
+    }
+
+    @Test
     void aBurstOfFailuresWritesFewWarningsAndAnEventForEachKey(CapturedOutput output) {
         IntStream.range(0, 100).forEach(i -> keys.put(JobKey.at("k/" + i, at("00:05"))));
         Node node = keys.node();
