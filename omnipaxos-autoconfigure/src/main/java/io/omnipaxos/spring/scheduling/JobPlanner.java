@@ -117,7 +117,7 @@ final class JobPlanner {
 
     /** Moves a cursor past times that will not run. Returns whether a command was written. */
     boolean adjust(JobRecord record) {
-        if (tenure.now() - MIN_CLAIM_WINDOW_MILLIS >= delayWriteBegunAt) {
+        if (tenure.now() - MIN_CLAIM_WINDOW_MILLIS >= delayWriteBegunAt && tenure.gapEnd() <= delayWriteBegunAt) {
             slowWriteEndedAt = tenure.now();
             claimWindow = Math.min(slowWriteEndedAt - delayWriteBegunAt, MAX_CLAIM_WINDOW_MILLIS);
         }
@@ -140,7 +140,9 @@ final class JobPlanner {
             Adjustment adjustment =
                     timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
             if (adjustment != null && !(awaitsClaim && recordsDelay(schedule, adjustment))) {
-                delayWriteBegunAt = recordsDelay(schedule, adjustment) ? tenure.now() : Schedule.NEVER;
+                // During a run, a slow write delays no claim.
+                boolean delaysClaim = recordsDelay(schedule, adjustment) && !timer.isOccupied();
+                delayWriteBegunAt = delaysClaim ? tenure.now() : Schedule.NEVER;
                 advance(schedule, timer.schedule().nextTime(schedule), withTrueReason(adjustment));
                 return true;
             }

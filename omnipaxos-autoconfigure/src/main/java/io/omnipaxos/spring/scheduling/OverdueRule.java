@@ -120,7 +120,9 @@ final class OverdueRule {
         }
         long pid = leader == null ? 0 : leader.pid();
         if (adopted && runningSince != Schedule.NEVER) {
-            return duringRun(timers, latest, Math.max(runningSince, lastEnd), now, pid);
+            // A job that waits writes nothing, so its last write says nothing about the log.
+            boolean failing = tenure.isAdmitting() && writer.isFailing() && wait == null;
+            return duringRun(timers, latest, Math.max(runningSince, lastEnd), now, pid, failing);
         }
         JobTimer oldest = timers.get(0);
         long due = Schedule.NEVER;
@@ -160,7 +162,7 @@ final class OverdueRule {
 
     /** @param progress when the oldest unfinished run started, or when a later one ended */
     private @Nullable Delay duringRun(
-            List<JobTimer> timers, List<RunRecord> latest, long progress, long now, long leader) {
+            List<JobTimer> timers, List<RunRecord> latest, long progress, long now, long leader, boolean failing) {
         long queuedSince = runs.active().stream()
                 .filter(run -> run.state() == Run.State.QUEUED)
                 .mapToLong(run -> run.claim().startedAt())
@@ -173,7 +175,7 @@ final class OverdueRule {
         for (JobTimer timer : timers) {
             next = Math.min(next, timeAfter(timer.schedule(), progress + allowance(timer.schedule(), latest)));
         }
-        Reason reason = tenure.isAdmitting() && writer.isFailing() ? Reason.WRITE_FAILED : Reason.STILL_RUNNING;
+        Reason reason = failing ? Reason.WRITE_FAILED : Reason.STILL_RUNNING;
         return next > now ? null : new Delay(reason, next, timers.get(0), leader);
     }
 

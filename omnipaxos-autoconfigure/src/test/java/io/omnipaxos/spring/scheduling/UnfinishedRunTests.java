@@ -74,6 +74,45 @@ class UnfinishedRunTests {
         assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.SUCCEEDED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theTimesDuringARunThatEndsInAnOutageAreSkipped(boolean leaseLapses) {
+        schedule = node -> node.cron("*/15 * * * * *");
+        start(false, false);
+
+        duringFirstRun(() -> {
+            first.faults = () -> Fault.STALLED;
+            cluster.pass("16s");
+            if (leaseLapses) {
+                first.suspend();
+            }
+            cluster.pass("19s");
+        });
+        cluster.pass("3s");
+        first.faults = () -> Fault.NONE;
+        first.resume();
+        first.commitOldestStalled();
+        cluster.pass("10s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:01:45");
+    }
+
+    @Test
+    void aWriteThatFailedBeforeAWaitIsNotReportedDuringIt() {
+        start(true, false);
+
+        duringFirstRun(() -> {
+            first.faults = () -> Fault.LOST;
+            cluster.pass("65s");
+            cluster.elect(first);
+            first.faults = () -> Fault.NONE;
+            cluster.pass("3m");
+            look(first);
+        });
+
+        assertThat(seen.get(0).problem().reason()).isEqualTo(JobProblem.Reason.STILL_RUNNING);
+    }
+
     @Test
     void aRunThatFailsDuringASuspensionKeepsItsResult() {
         start(false, false);
