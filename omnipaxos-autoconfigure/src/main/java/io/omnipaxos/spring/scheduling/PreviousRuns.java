@@ -20,11 +20,12 @@ final class PreviousRuns {
     /**
      * The run that started last.
      *
+     * @param backlogSince the time of the first of the runs that have followed each other without a break, up to this one
      * @param end now while it is running
      * @param slow whether a current run, or the last one that ended, has taken as long as the interval to the next time. Such a job cannot work
      *     off a backlog, and overlaps itself even when it is on time, if its scheduler allows that
      */
-    record Latest(long scheduledAt, long startedAt, long end, boolean running, boolean slow) {
+    record Latest(long backlogSince, long startedAt, long end, boolean running, boolean slow) {
 
         /**
          * Whether a due time must wait for this run. The times of a gap run one at a time. Any other time waits at most until the run
@@ -36,7 +37,7 @@ final class PreviousRuns {
 
         /** Whether a time has waited behind the late runs that follow a gap. */
         boolean hasDelayed(long time, long gapEnd) {
-            return time <= startedAt || (time <= end && scheduledAt <= gapEnd);
+            return time <= startedAt || (time <= end && backlogSince <= gapEnd);
         }
     }
 
@@ -57,10 +58,14 @@ final class PreviousRuns {
         RunRecord latest = null;
         long endedAfter = 0;
         long runningSince = now;
+        long backlogSince = LONG_AGO;
         for (RunRecord run : job.runs()) {
             Claim claim = run.claim();
             // A run that started in the future did so under a wrong clock.
             if (claim.isScheduled() && claim.schedule().equals(times.key()) && claim.startedAt() <= now) {
+                if (latest == null || claim.scheduledAt() > latest.claim().startedAt() + duration(latest)) {
+                    backlogSince = claim.scheduledAt();
+                }
                 latest = run;
                 endedAfter = run.isRunning() ? endedAfter : duration(run);
                 runningSince = run.isRunning() ? Math.min(runningSince, claim.startedAt()) : runningSince;
@@ -73,7 +78,7 @@ final class PreviousRuns {
         long end = latest.isRunning() ? now : Math.min(now, claim.startedAt() + endedAfter);
         long interval = times.after(claim.scheduledAt()) - claim.scheduledAt();
         boolean slow = Math.max(endedAfter, now - runningSince) >= interval;
-        return new Latest(claim.scheduledAt(), claim.startedAt(), end, latest.isRunning(), slow);
+        return new Latest(backlogSince, claim.startedAt(), end, latest.isRunning(), slow);
     }
 
     private long duration(RunRecord run) {

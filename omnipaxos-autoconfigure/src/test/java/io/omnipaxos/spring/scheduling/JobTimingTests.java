@@ -120,6 +120,18 @@ class JobTimingTests {
         assertThat(cluster.starts()).last().isEqualTo("00:06:05");
     }
 
+    @Test
+    void aTimeBehindARunThatTheGapHasDelayedIndirectlyIsNotSkipped() {
+        start(node -> node.cron("*/10 * * * * *"));
+        second.work = () -> cluster.pass("6s");
+
+        failOver("38s");
+        cluster.pass("2m");
+
+        assertThat(cluster.record().totals().skipped()).isZero();
+        assertThat(cluster.times()).doesNotHaveDuplicates().contains("00:01:30", "00:01:40", "00:01:50", "00:02:00");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aJobThatOverlapsItselfDoesSoAgainAfterItsLateRuns(boolean overlaps) {
