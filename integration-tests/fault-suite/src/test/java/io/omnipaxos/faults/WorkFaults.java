@@ -37,6 +37,9 @@ final class WorkFaults {
     }
 
     static void inject(Run run, Fault fault, Job.Selection work) throws IOException, SQLException {
+        if (work == Job.Selection.COMPARISON) {
+            awaitPunctuality(run, work);
+        }
         boolean computes = work == Job.Selection.COMPARISON && fault != Fault.SHORT_DEPLOYMENT;
         long time = computes ? awaitComputations(run) : awaitRun(run, work);
         // The other jobs begin too, and write their first items.
@@ -47,6 +50,19 @@ final class WorkFaults {
         if (openTransactionsEnd(run)) {
             awaitWork(run, due);
         }
+    }
+
+    /** Waits until no job is behind its schedule, so that the backlog of one fault does not count for the next. */
+    private static void awaitPunctuality(Run run, Job.Selection work) {
+        untilTheBound(() -> run.awaitHistory("all jobs are on time", history -> {
+            long time = Work.currentTime();
+            return history.of(Kind.WORK_RETURNED)
+                            .filter(event -> event.value() == time)
+                            .map(Event::job)
+                            .distinct()
+                            .count()
+                    == work.jobs().size();
+        }));
     }
 
     private static long awaitRun(Run run, Job.Selection work) {
