@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record KeyLimit(int configured, long heapBytes) {
 
     /** A key takes 6 kB when it is new, and up to twice as much with a full history. */
-    private static final long KEY_BYTES = 8 << 10;
+    private static final long KEY_BYTES = 10 << 10;
 
     /** The heap of a small application without keys. */
     private static final long BASE_BYTES = 48 << 20;

@@ -10,8 +10,8 @@ class KeyLimitTests {
     void aSmallHeapLowersTheLimitAndIsNamed() {
         KeyLimit limit = new KeyLimit(20_000, 128 << 20);
 
-        assertThat(limit.keys()).isEqualTo(10_240);
-        assertThat(limit.describe(20_000)).contains("a heap of 128 MB holds only 10240", "-Xmx");
+        assertThat(limit.keys()).isEqualTo(8_192);
+        assertThat(limit.describe(20_000)).contains("a heap of 128 MB holds only 8192", "-Xmx");
     }
 
     @Test
