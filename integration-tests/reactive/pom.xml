@@ -62,6 +62,8 @@
 
     <build>
         <plugins>
+            <!-- The compiler needs the system property idea.config.path. It sets that itself, but Surefire restores the system properties when a
+                 module that is built in parallel ends its tests. So .mvn/jvm.config has it. -->
             <plugin>
                 <groupId>org.jetbrains.kotlin</groupId>
                 <artifactId>kotlin-maven-plugin</artifactId>
