@@ -117,7 +117,7 @@ class ArchitectureTest {
             .onlyDependOnClassesThat(describe("are the log interface, or independent of any log", type -> {
                 JavaClass target = type.getBaseComponentType();
                 return !isOurs(target)
-                        || Set.of("service", "internal.service", "statemachine", "cbor")
+                        || Set.of("service", "internal.service", "internal.keys", "statemachine", "cbor")
                                 .contains(area(target))
                         || target.getName()
                                 .matches(

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -246,19 +247,18 @@ final class JobCodec {
         }
     }
 
-    static SortedMap<String, JobRecord> readSnapshot(DataInput in) throws IOException {
+    /** Passes on one record at a time, so that they need not fit into memory unpacked. */
+    static void readSnapshot(DataInput in, BiConsumer<String, JobRecord> jobs) throws IOException {
         int format = in.readUnsignedByte();
         if (format != FORMAT && format != LEVEL_3_FORMAT) {
             throw new IOException(
                     "The job records have format " + format + ", but this release reads only up to format "
                             + LEVEL_3_FORMAT + "; start the node with the release that wrote them");
         }
-        SortedMap<String, JobRecord> jobs = new TreeMap<>();
         Texts texts = new Texts();
         for (int left = in.readInt(); left > 0; left--) {
-            jobs.put(in.readUTF(), format == FORMAT ? readJob(in) : readLevel3(readJob(in), texts, in));
+            jobs.accept(in.readUTF(), format == FORMAT ? readJob(in) : readLevel3(readJob(in), texts, in));
         }
-        return jobs;
     }
 
     private static void write(JobRecord job, DataOutput out) throws IOException {

@@ -13,14 +13,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -30,11 +26,7 @@ public final class JobService implements Service {
 
     public static final int ID = 3;
 
-    private volatile SortedMap<String, JobRecord> jobs = new ConcurrentSkipListMap<>();
-
-    /** The same records. Each step of a job reads its record, and a search among thousands of keys would be most of its cost. */
-    private volatile Map<String, JobRecord> byName = Collections.synchronizedMap(new LinkedHashMap<>());
-
+    private volatile RecordTable table = new RecordTable();
     private volatile long leaderToken;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -60,12 +52,12 @@ public final class JobService implements Service {
 
     /** The record of a job, {@link JobRecord#EMPTY} if it has none. */
     public JobRecord record(String job) {
-        return byName.getOrDefault(job, JobRecord.EMPTY);
+        return table.get(job);
     }
 
-    /** A live view of all records by name. */
+    /** A live view of all records by name. Each read of a key's record creates it anew, so scan the names where they suffice. */
     public SortedMap<String, JobRecord> records() {
-        return Collections.unmodifiableSortedMap(jobs);
+        return table.view();
     }
 
     /**
@@ -83,9 +75,8 @@ public final class JobService implements Service {
         commandListeners.add(listener);
     }
 
-    private void replace(SortedMap<String, JobRecord> records) {
-        byName = Collections.synchronizedMap(new LinkedHashMap<>(records));
-        jobs = records;
+    private void replace(RecordTable records) {
+        table = records;
         listeners.forEach(listener -> listener.replaced().run());
     }
 
@@ -121,7 +112,7 @@ public final class JobService implements Service {
 
     @Override
     public StateMachine start() {
-        replace(new ConcurrentSkipListMap<>());
+        replace(new RecordTable());
         return new Machine();
     }
 
@@ -155,27 +146,23 @@ public final class JobService implements Service {
             if (next == null) {
                 return false;
             }
-            if (next.isEmpty()) {
-                jobs.remove(job);
-                byName.remove(job);
-            } else {
-                byName.put(job, next);
-                jobs.put(job, next);
-            }
+            table.put(job, next);
             listeners.forEach(listener -> listener.changed().accept(job));
             return true;
         }
 
         @Override
         public Snapshot snapshot() {
-            SortedMap<String, JobRecord> copy = new TreeMap<>(jobs);
+            SortedMap<String, JobRecord> copy = table.copy();
             int levelOfCopy = level;
             return target -> JobCodec.writeSnapshot(copy, levelOfCopy, new DataOutputStream(target));
         }
 
         @Override
         public void restore(InputStream source) throws IOException {
-            replace(new ConcurrentSkipListMap<>(JobCodec.readSnapshot(new DataInputStream(source))));
+            RecordTable restored = new RecordTable();
+            JobCodec.readSnapshot(new DataInputStream(source), restored::put);
+            replace(restored);
         }
     }
 }

@@ -104,14 +104,14 @@ class JobFormatTest {
         byte[] snapshot = log.state();
         for (int length = 0; length < snapshot.length; length++) {
             byte[] truncated = Arrays.copyOf(snapshot, length);
-            assertThatIOException().isThrownBy(() -> JobCodec.readSnapshot(input(truncated)));
+            assertThatIOException().isThrownBy(() -> JobCodec.readSnapshot(input(truncated), (name, job) -> {}));
         }
         Random random = new Random(1);
         for (int round = 0; round < 3000; round++) {
             byte[] state = changed(snapshot, random);
             byte[] command = changed(log.written.get(random.nextInt(log.written.size())), random);
             assertThat(new Throwable[] {
-                        catchThrowable(() -> JobCodec.readSnapshot(input(state))),
+                        catchThrowable(() -> JobCodec.readSnapshot(input(state), (name, job) -> {})),
                         catchThrowable(() -> {
                             assertThat(JobCodec.requiredLevel(command)).isBetween(2, 3);
                             DataInputStream in = input(command);

@@ -157,7 +157,10 @@ class JobRulesTest {
         }
         written.append(HexFormat.of().formatHex(snapshot())).append('\n');
 
-        assertThat(JobCodec.readSnapshot(input(snapshot()))).isEqualTo(Map.of("job", record));
+        Map<String, JobRecord> read = new TreeMap<>();
+        JobCodec.readSnapshot(input(snapshot()), read::put);
+
+        assertThat(read).isEqualTo(Map.of("job", record));
         assertThat(getClass().getResourceAsStream("/recorded/0.3.0/jobs.txt")).hasContent(written.toString());
     }
 
@@ -167,14 +170,14 @@ class JobRulesTest {
         byte[] valid = snapshot();
         for (int length = 0; length < valid.length; length++) {
             byte[] truncated = Arrays.copyOf(valid, length);
-            assertThatIOException().isThrownBy(() -> JobCodec.readSnapshot(input(truncated)));
+            assertThatIOException().isThrownBy(() -> JobCodec.readSnapshot(input(truncated), (name, job) -> {}));
         }
         Random random = new Random(1);
         for (int round = 0; round < 5000; round++) {
             byte[] changed = valid.clone();
             changed[random.nextInt(changed.length)] = (byte) random.nextInt();
             assertThat(new Throwable[] {
-                        catchThrowable(() -> JobCodec.readSnapshot(input(changed))),
+                        catchThrowable(() -> JobCodec.readSnapshot(input(changed), (name, job) -> {})),
                         catchThrowable(() -> JobCodec.readCommand(input(changed)))
                     })
                     .allMatch(thrown -> thrown == null || thrown instanceof IOException);

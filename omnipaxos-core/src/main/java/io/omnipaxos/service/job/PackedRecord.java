@@ -1,0 +1,241 @@
+package io.omnipaxos.service.job;
+
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.RunRecord.Trigger;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link JobRecord} in a tenth of its memory. Numbers have a variable length, and are differences where their neighbor is
+ * similar. Schedules and hosts are shared with other records. The form is never stored or sent, so any release may change it.
+ * Immutable.
+ */
+@SuppressWarnings("EnumOrdinal")
+final class PackedRecord {
+
+    private static final Trigger[] TRIGGERS = Trigger.values();
+    private static final Outcome[] OUTCOMES = Outcome.values();
+    private static final PassedTimes.Reason[] REASONS = PassedTimes.Reason.values();
+
+    /** What the first run is compared with. */
+    private static final RunRecord NO_RUN = RunRecord.running(Turn.NONE, new Claim("", Trigger.SCHEDULE, 0, 0, 0, 1));
+
+    private final byte[] numbers;
+    private final @Nullable String[] texts;
+
+    /** The {@link PackedErrors} of the runs. */
+    final byte[] errors;
+
+    PackedRecord(JobRecord record, byte[] errors) {
+        Writer writer = new Writer();
+        writer.write(record);
+        this.numbers = Arrays.copyOf(writer.bytes, writer.length);
+        this.texts = writer.texts.toArray(new String[0]);
+        this.errors = errors;
+    }
+
+    JobRecord unpack() {
+        return new Reader(PackedErrors.unpack(errors)).read();
+    }
+
+    private static final class Writer {
+
+        private final List<@Nullable String> texts = new ArrayList<>();
+        private byte[] bytes = new byte[512];
+        private int length;
+
+        void write(JobRecord record) {
+            number(record.turn().token());
+            number(record.turn().sequence());
+            number(record.lastSeen());
+            number((record.paused() ? 1 : 0) | (record.runRequested() ? 2 : 0));
+            number(record.schedules().size());
+            record.schedules().forEach(this::write);
+            number(record.runs().size());
+            RunRecord previous = NO_RUN;
+            for (RunRecord run : record.runs()) {
+                write(run, previous);
+                previous = run;
+            }
+            number(record.totals().started());
+            number(record.totals().interrupted());
+            number(record.totals().missed());
+            number(record.totals().skipped());
+            number(record.passedTimes().size());
+            record.passedTimes().forEach(this::write);
+            write(record.requestedReruns());
+            write(record.madeUpTimes());
+        }
+
+        private void write(ScheduleRecord schedule) {
+            text(schedule.key());
+            number(schedule.cron() ? 1 : 0);
+            number(schedule.cursor());
+            number(schedule.deferredUntil());
+            number(schedule.started().ranges().size());
+            for (StartedTimes.Range range : schedule.started().ranges()) {
+                number(range.first() - schedule.cursor());
+                number(range.last() - range.first());
+            }
+        }
+
+        private void write(RunRecord run, RunRecord previous) {
+            Claim claim = run.claim();
+            number(run.id().token() - previous.id().token());
+            number(run.id().sequence() - previous.id().sequence());
+            text(claim.schedule());
+            number(claim.trigger().ordinal());
+            number(claim.scheduledAt() - previous.claim().scheduledAt());
+            number(claim.startedAt() - claim.scheduledAt());
+            number(claim.node() - previous.claim().node());
+            number(claim.attempt());
+            text(claim.host());
+            number(run.outcome().ordinal());
+            number(run.durationMillis());
+            number((run.error() != null ? 1 : 0) | (run.rerunPending() ? 2 : 0) | (run.cancelRequested() ? 4 : 0));
+        }
+
+        private void write(PassedTimes passed) {
+            number(passed.first());
+            number(passed.last() - passed.first());
+            number(passed.count());
+            number(passed.reason().ordinal());
+            text(passed.schedule());
+        }
+
+        private void write(List<Long> times) {
+            number(times.size());
+            times.forEach(this::number);
+        }
+
+        private void text(@Nullable String text) {
+            int index = texts.indexOf(text);
+            if (index < 0) {
+                index = texts.size();
+                texts.add(text == null ? null : text.intern());
+            }
+            number(index);
+        }
+
+        /** Writes seven bits at a time, with the sign as the lowest. */
+        private void number(long value) {
+            if (bytes.length - length < 10) {
+                bytes = Arrays.copyOf(bytes, 2 * bytes.length);
+            }
+            long rest = (value << 1) ^ (value >> 63);
+            for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+                bytes[length++] = (byte) (rest | 0x80);
+            }
+            bytes[length++] = (byte) rest;
+        }
+    }
+
+    private final class Reader {
+
+        private final List<String> thrown;
+        private int nextError;
+        private int position;
+
+        Reader(List<String> thrown) {
+            this.thrown = thrown;
+        }
+
+        JobRecord read() {
+            Turn turn = new Turn(number(), number());
+            long lastSeen = number();
+            long flags = number();
+            return new JobRecord(
+                    turn,
+                    lastSeen,
+                    (flags & 1) != 0,
+                    (flags & 2) != 0,
+                    list(this::schedule),
+                    runs(),
+                    new JobRecord.Totals(number(), number(), number(), number()),
+                    list(this::passed),
+                    list(this::number),
+                    list(this::number));
+        }
+
+        private ScheduleRecord schedule() {
+            String key = text();
+            boolean cron = number() != 0;
+            long cursor = number();
+            return new ScheduleRecord(key, cron, cursor, number(), new StartedTimes(list(() -> range(cursor))));
+        }
+
+        private StartedTimes.Range range(long cursor) {
+            long first = cursor + number();
+            return new StartedTimes.Range(first, first + number());
+        }
+
+        private List<RunRecord> runs() {
+            RunRecord[] runs = new RunRecord[(int) number()];
+            for (int i = 0; i < runs.length; i++) {
+                runs[i] = run(i == 0 ? NO_RUN : runs[i - 1]);
+            }
+            return List.of(runs);
+        }
+
+        private RunRecord run(RunRecord previous) {
+            Turn id = new Turn(previous.id().token() + number(), previous.id().sequence() + number());
+            Claim claim = claim(previous.claim());
+            Outcome outcome = OUTCOMES[(int) number()];
+            long duration = number();
+            long flags = number();
+            String error = (flags & 1) != 0 ? thrown.get(nextError++) : null;
+            return new RunRecord(id, claim, outcome, duration, error, (flags & 2) != 0, (flags & 4) != 0);
+        }
+
+        private Claim claim(Claim previous) {
+            String schedule = text();
+            Trigger trigger = TRIGGERS[(int) number()];
+            long scheduledAt = previous.scheduledAt() + number();
+            return new Claim(
+                    schedule,
+                    trigger,
+                    scheduledAt,
+                    scheduledAt + number(),
+                    previous.node() + number(),
+                    (int) number(),
+                    texts[(int) number()]);
+        }
+
+        private PassedTimes passed() {
+            long first = number();
+            return new PassedTimes(first, first + number(), number(), REASONS[(int) number()], text());
+        }
+
+        private <T> List<T> list(Supplier<T> element) {
+            int size = (int) number();
+            if (size <= 1) {
+                return size == 0 ? List.of() : List.of(element.get());
+            }
+            List<T> list = new ArrayList<>(size);
+            while (list.size() < size) {
+                list.add(element.get());
+            }
+            return list;
+        }
+
+        private String text() {
+            return Objects.requireNonNull(texts[(int) number()]);
+        }
+
+        private long number() {
+            long bits = 0;
+            for (int shift = 0; ; shift += 7) {
+                byte part = numbers[position++];
+                bits |= (part & 0x7fL) << shift;
+                if (part >= 0) {
+                    return (bits >>> 1) ^ -(bits & 1);
+                }
+            }
+        }
+    }
+}
