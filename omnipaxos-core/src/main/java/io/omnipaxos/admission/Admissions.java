@@ -5,6 +5,7 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -35,7 +36,7 @@ public final class Admissions {
     private final Supplier<NotLeaderException> refusal;
     private final TokenRenewal renewal;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
-    private final WorkContext.Key<Running> bound = new WorkContext.Key<>();
+    private final WorkContext.Key<AdmittedWork> key;
 
     private volatile @Nullable Lease lease;
     private volatile boolean closed;
@@ -48,8 +49,23 @@ public final class Admissions {
 
     public Admissions(LeaseClock clock, Supplier<NotLeaderException> refusal, TokenRenewal renewal) {
         this.renewal = renewal;
+        this.key = renewal instanceof WorkOwner owner ? owner.key() : new WorkContext.Key<>();
         this.clock = clock;
         this.refusal = refusal;
+    }
+
+    private @Nullable Running bound() {
+        return (Running) key.get();
+    }
+
+    /** Returns whether no work is running, not counting abandoned work. */
+    public boolean isIdle() {
+        return running.stream().allMatch(Running::isAbandoned);
+    }
+
+    /** Returns whether no work is running or being admitted. */
+    public boolean isEmpty() {
+        return running.isEmpty();
     }
 
     /** The exception for work that a node refuses because it does not lead. */
@@ -90,7 +106,7 @@ public final class Admissions {
 
     /** The calling thread is told that this leadership does not lead. If it works for it, it will usually return early. */
     public void noteDenial() {
-        if (bound.get() != null) {
+        if (bound() != null) {
             WorkContext.current().values(StopListener.class).forEach(StopListener::toldToStop);
         }
     }
@@ -110,7 +126,7 @@ public final class Admissions {
             noteDenial();
             throw new NotLeaderException("the work belongs to an earlier leadership", null);
         }
-        Running surrounding = bound.get();
+        Running surrounding = bound();
         if (surrounding != null && surrounding.fencingToken == present.fencingToken()) {
             Running outermost = surrounding.outermost;
             work.outermost = outermost == null ? surrounding : outermost;
@@ -129,7 +145,7 @@ public final class Admissions {
      * comes and the one that ends after it.
      */
     private synchronized @Nullable Lease leaseOfSurroundingWork() {
-        Running surrounding = bound.get();
+        Running surrounding = bound();
         Lease held = heldLease();
         boolean isPart = surrounding != null
                 && !surrounding.over
@@ -140,7 +156,7 @@ public final class Admissions {
 
     /** What the calling thread has read under an earlier token must not be written under this one. */
     private boolean isRunningWorkBefore(Lease present) {
-        Running surrounding = bound.get();
+        Running surrounding = bound();
         return surrounding != null && !surrounding.isClosedHere() && surrounding.fencingToken != present.fencingToken();
     }
 
@@ -154,7 +170,7 @@ public final class Admissions {
         if (heldLease() == null) {
             return notLeader;
         }
-        String cause = bound.get() == null
+        String cause = bound() == null
                 ? "is not running leader-only work. Call it from a leader-only method, or pass the token to this thread with"
                         + " WorkContext.current().wrap(task)"
                 : "has bound an admission that is closed";
@@ -166,13 +182,13 @@ public final class Admissions {
 
     /** As {@link #boundToken}, but empty outside leader-only work and after its admission has ended. */
     public OptionalLong findBoundToken() {
-        Running work = bound.get();
+        Running work = bound();
         return work == null || work.isClosedHere() ? OptionalLong.empty() : OptionalLong.of(work.fencingToken);
     }
 
     /** The token of the work that the calling thread is running, 0 if it runs none. */
     public long boundTokenOrNone() {
-        Running work = bound.get();
+        Running work = bound();
         if (work != null && work.isClosedHere()) {
             throw noToken();
         }
@@ -288,7 +304,7 @@ public final class Admissions {
 
         @Override
         public boolean isLeadershipIdle() {
-            return running.stream().allMatch(Running::isAbandoned);
+            return renewal instanceof WorkOwner owner ? owner.isIdle() : isIdle();
         }
 
         /** Whether it was let in under this ballot or one before; also if it may yet be refused. */
@@ -317,10 +333,10 @@ public final class Admissions {
 
         @Override
         public Scope bind() {
-            Running before = bound.get();
+            Running before = bound();
             boolean outermost = before == null || !before.isBoundHere();
             // Work that is not nested hides nothing, and skips the second binding.
-            Scope scope = WorkContext.current().isEmpty() ? bound.bind(this) : Nesting.enter(this, bound.bind(this));
+            Scope scope = WorkContext.current().isEmpty() ? key.bind(this) : Nesting.enter(this, key.bind(this));
             occupy(Thread.currentThread());
             return () -> {
                 boolean wasInterrupted = leave();

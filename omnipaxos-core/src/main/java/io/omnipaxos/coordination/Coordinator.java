@@ -418,8 +418,8 @@ public final class Coordinator implements SessionService {
         }
 
         @Override
-        public void renewed(Lease lease) {
-            names.renewed(lease);
+        public void renewed() {
+            names.renewed();
         }
 
         @Override

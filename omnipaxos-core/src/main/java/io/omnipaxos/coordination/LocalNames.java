@@ -32,7 +32,7 @@ final class LocalNames implements Leaderships, DynamicNames {
 
     @Override
     public Leadership get(String name) {
-        return declareOrdinary(name).local;
+        return declareOrdinary(name).leadership;
     }
 
     private NamedLeadership declareOrdinary(String name) {
@@ -62,7 +62,7 @@ final class LocalNames implements Leaderships, DynamicNames {
     @Override
     public Registration addListener(String name, LeadershipListener listener) {
         synchronized (monitor) {
-            return declareOrdinary(name).local.addListener(Objects.requireNonNull(listener));
+            return declareOrdinary(name).wake().addListener(Objects.requireNonNull(listener));
         }
     }
 
@@ -86,13 +86,13 @@ final class LocalNames implements Leaderships, DynamicNames {
 
     @Override
     public Optional<Leadership> find(String name) {
-        return Optional.ofNullable(names.find(name)).map(leadership -> leadership.local);
+        return Optional.ofNullable(names.find(name)).map(known -> known.leadership);
     }
 
     @Override
     public Optional<Leader> leader(String name) {
         NamedLeadership known = names.find(name);
-        return known != null ? known.local.leader() : holder(name).filter(leader -> leader.pid() != names.pid());
+        return known != null ? known.leadership.leader() : holder(name).filter(leader -> leader.pid() != names.pid());
     }
 
     @Override
@@ -117,7 +117,7 @@ final class LocalNames implements Leaderships, DynamicNames {
                         .sorted()
                         .toList(),
                 own != null,
-                own != null && own.local.admitsWork(),
+                own != null && own.wake().admitsWork(),
                 own == null ? List.of() : own.runningWork());
     }
 
@@ -134,7 +134,7 @@ final class LocalNames implements Leaderships, DynamicNames {
     @Override
     public Leadership declare(String name) {
         synchronized (monitor) {
-            return names.declare(requireInternal(name)).local;
+            return names.declare(requireInternal(name)).leadership;
         }
     }
 

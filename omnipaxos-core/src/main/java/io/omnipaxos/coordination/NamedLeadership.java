@@ -12,6 +12,7 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.service.session.NameTable;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,40 +38,121 @@ final class NamedLeadership implements Grantor {
 
     private static final NodeObserver UNOBSERVED = new NodeObserver() {};
 
-    final String name;
-    final LocalLeadership local;
+    private static final CompletableFuture<Void> NO_CALL = CompletableFuture.completedFuture(null);
 
-    private final Names names;
-    private final Admissions admissions;
+    final String name;
+    final Names names;
+
+    /** What the application uses. Thread-safe. */
+    final Leadership leadership;
+
+    /** Null while an {@link InternalLeadership} sleeps. */
+    private volatile @Nullable LocalLeadership local;
+
+    private volatile @Nullable Grant grant;
 
     private volatile @Nullable Leader holder;
     private volatile @Nullable Attachment attached;
     private @Nullable Leader reported;
-    private @Nullable Tenure tenure;
     private @Nullable Move move;
     private long endedToken;
     private boolean declared;
     private boolean wanted;
 
     /** The last call of the listeners. Guarded by this object, because work can end on any thread. */
-    private CompletableFuture<Void> lastCall = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> lastCall = NO_CALL;
 
     /** A handover of the tenure with this token, from its start until the table shows it. */
     private record Move(long token, long successor, boolean pinned, CompletableFuture<Long> nextHolder) {}
 
+    /**
+     * The current tenure, and the session whose lease covers it.
+     *
+     * @param admitting false once a handover or the node's shutdown has begun
+     */
+    record Grant(Tenure tenure, SessionLease session, boolean admitting) {}
+
     NamedLeadership(String name, Names names) {
         this.name = name;
         this.names = names;
-        this.local = new LocalLeadership(name, names::now, this);
-        this.admissions = local.admissions();
+        if (KeyNames.isInternal(name)) {
+            this.leadership = new InternalLeadership(this);
+        } else {
+            LocalLeadership permanent = new LocalLeadership(name, names::now, this);
+            this.local = permanent;
+            this.leadership = permanent;
+        }
+    }
+
+    /** Thread-safe. */
+    @Nullable
+    LocalLeadership local() {
+        return local;
+    }
+
+    /** Thread-safe. */
+    @Nullable
+    Grant grant() {
+        return grant;
+    }
+
+    /** Returns the local leadership, which an ordinary name always has. That of an internal name is created in its current state. */
+    LocalLeadership wake() {
+        LocalLeadership existing = local;
+        if (existing != null) {
+            return existing;
+        }
+        LocalLeadership created = new LocalLeadership(name, names::now, this, (InternalLeadership) leadership);
+        Attachment attachment = attached;
+        if (attachment != null) {
+            start(created, attachment);
+        }
+        Grant current = grant;
+        if (current != null) {
+            if (!current.admitting()) {
+                created.admissions().stopFor(current.tenure().ballot());
+            }
+            publish(created, current);
+            created.elected(current.tenure());
+            if (names.isSuspended()) {
+                created.suspend("its session was not renewed in time");
+            }
+        }
+        names.awake.add(this);
+        local = created;
+        return created;
+    }
+
+    /** Returns whether this is an internal name that has dropped its local leadership. */
+    boolean sleep() {
+        return leadership instanceof InternalLeadership internal && internal.sleep();
+    }
+
+    boolean dropIfUnused() {
+        LocalLeadership awake = local;
+        if (awake != null && !awake.isHandingOver() && awake.admissions().isEmpty()) {
+            local = null;
+        }
+        return local == null;
+    }
+
+    private void ifAwake(Consumer<LocalLeadership> action) {
+        LocalLeadership awake = local;
+        if (awake != null) {
+            action.accept(awake);
+        }
     }
 
     void attach(Attachment attachment) {
         attached = attachment;
+        ifAwake(awake -> start(awake, attachment));
+    }
+
+    private void start(LocalLeadership started, Attachment attachment) {
         // An internal name has no listeners, so it needs no thread to call them.
         boolean internal = KeyNames.isInternal(name);
         // The node's status shows the last hundred events, which the handovers of many names would displace.
-        local.start(new LeadershipContext(
+        started.start(new LeadershipContext(
                 attachment.node,
                 attachment,
                 internal ? Runnable::run : call -> callInOrder(attachment, call),
@@ -110,11 +193,11 @@ final class NamedLeadership implements Grantor {
     }
 
     boolean isHeld() {
-        return tenure != null;
+        return grant != null;
     }
 
     boolean isDraining() {
-        return tenure != null && move != null;
+        return grant != null && move != null;
     }
 
     /** Whether a handover has begun that the table does not show yet. */
@@ -128,11 +211,12 @@ final class NamedLeadership implements Grantor {
     }
 
     boolean hasWork() {
-        return !admissions.runningWork().isEmpty();
+        return !runningWork().isEmpty();
     }
 
     List<String> runningWork() {
-        return admissions.runningWork();
+        LocalLeadership awake = local;
+        return awake == null ? List.of() : awake.admissions().runningWork();
     }
 
     /**
@@ -145,8 +229,11 @@ final class NamedLeadership implements Grantor {
         Assignment assignment = table.assignment(name);
         long token =
                 assignment != null && session != null && assignment.session() == session.id() ? assignment.token() : 0;
-        holder = names.holder(name);
-        if (tenure != null && tenure.fencingToken() != token) {
+        Leader assigned = names.holder(name);
+        if (!Objects.equals(assigned, holder)) {
+            holder = assigned;
+        }
+        if (grant != null && grant.tenure().fencingToken() != token) {
             lose("the name was reassigned");
         }
         if (move != null && move.token() != token) {
@@ -156,20 +243,19 @@ final class NamedLeadership implements Grantor {
         }
         Candidacy candidacy = declared ? names.candidacies.of(name) : Candidacy.NONE;
         wanted = candidacy != Candidacy.NONE;
-        if (tenure != null && !names.candidacies.keeps(name)) {
+        if (grant != null && !names.candidacies.keeps(name)) {
             drain(0, false, "this node is no longer a candidate");
-            local.limitHandover();
-        } else if (tenure != null && !declared) {
+            ifAwake(LocalLeadership::limitHandover);
+        } else if (grant != null && !declared) {
             drain(0, false, "it is no longer declared");
-        } else if (tenure != null && session != null && names.shouldStepAside(name, session)) {
+        } else if (grant != null && session != null && names.shouldStepAside(name, session)) {
             drain(0, false, "this node steps aside");
-            local.limitHandover();
-        } else if (tenure == null && session != null && token > endedToken) {
-            Lease lease = session.held();
+            ifAwake(LocalLeadership::limitHandover);
+        } else if (grant == null && session != null && token > endedToken) {
             if (candidacy == Candidacy.NONE || names.shouldStepAside(name, session)) {
                 endedToken = token;
-            } else if (lease != null) {
-                elect(attachment, token, lease);
+            } else if (session.held() != null) {
+                elect(attachment, token, session);
             }
         }
         reportLeader(attachment);
@@ -186,26 +272,42 @@ final class NamedLeadership implements Grantor {
                 : new NameUpdate(name, candidacy, released, move.successor(), move.pinned());
     }
 
-    private void elect(Attachment attachment, long token, Lease lease) {
+    private void elect(Attachment attachment, long token, SessionLease session) {
         Tenure began = new Tenure(ballot(token, attachment.node.pid()), token);
-        tenure = began;
-        renewed(lease);
+        grant = new Grant(began, session, true);
+        renewed();
         LOG.debug("Node {} holds leadership '{}' with token {}", attachment.label(attachment.node.pid()), name, token);
-        local.elected(began);
+        ifAwake(awake -> awake.elected(began));
         notifyWatchers();
     }
 
-    void renewed(Lease lease) {
-        if (tenure != null) {
-            admissions.publish(
-                    new Lease(tenure.ballot(), tenure.fencingToken(), lease.sentAt(), lease.durationNanos()));
-            local.resume();
+    void renewed() {
+        LocalLeadership awake = local;
+        Grant current = grant;
+        if (awake != null && current != null) {
+            publish(awake, current);
+            awake.resume();
         }
     }
 
+    private static void publish(LocalLeadership awake, Grant current) {
+        Lease lease = current.session().latest();
+        Tenure tenure = current.tenure();
+        if (lease != null) {
+            awake.admissions()
+                    .publish(new Lease(tenure.ballot(), tenure.fencingToken(), lease.sentAt(), lease.durationNanos()));
+        }
+    }
+
+    void suspend(String reason) {
+        ifAwake(awake -> awake.suspend(reason));
+    }
+
     void stopAdmitting() {
-        if (tenure != null) {
-            admissions.stopFor(tenure.ballot());
+        Grant current = grant;
+        if (current != null) {
+            grant = new Grant(current.tenure(), current.session(), false);
+            ifAwake(awake -> awake.admissions().stopFor(current.tenure().ballot()));
             notifyWatchers();
         }
     }
@@ -218,23 +320,33 @@ final class NamedLeadership implements Grantor {
     }
 
     private void reportLeader(Attachment attachment) {
-        Leader leader = tenure != null && !local.isSuspended()
-                ? new Leader(attachment.node.pid(), tenure.ballot())
-                : local.otherLeader().orElse(null);
+        LocalLeadership awake = local;
+        boolean suspended = awake != null ? awake.isSuspended() : names.isSuspended();
+        // A name that this node holds is assigned to it.
+        Leader leader = grant != null && !suspended ? holder : otherLeader();
         if (!Objects.equals(leader, reported)) {
             reported = leader;
-            String reason = leader == null
-                    ? "no node holds '" + name + "'"
-                    : "node " + leader.pid() + " holds '" + name + "' with token "
-                            + leader.ballot().n();
-            local.leaderChanged(new LeaderChange(Instant.ofEpochMilli(attachment.wallMillis()), leader, reason));
+            if (awake != null) {
+                String reason = leader == null
+                        ? "no node holds '" + name + "'"
+                        : "node " + leader.pid() + " holds '" + name + "' with token "
+                                + leader.ballot().n();
+                awake.leaderChanged(new LeaderChange(Instant.ofEpochMilli(attachment.wallMillis()), leader, reason));
+            }
             notifyWatchers();
         }
     }
 
+    /** Returns the holder, unless that is this node. Thread-safe. */
+    @Nullable
+    Leader otherLeader() {
+        Leader known = holder;
+        return known == null || known.pid() == pid() ? null : known;
+    }
+
     /** Moves the name unless it has running work or is already moving. Returns whether it does. */
     boolean rebalance(long successor) {
-        if (tenure == null || move != null || hasWork()) {
+        if (grant == null || move != null || hasWork()) {
             return false;
         }
         // Work that was admitted just now is awaited without a timeout.
@@ -245,36 +357,44 @@ final class NamedLeadership implements Grantor {
     /** Begins a handover of the current tenure, unless one is in progress. */
     private void drain(long successor, boolean pinned, String reason) {
         if (move == null) {
-            Tenure ending = Objects.requireNonNull(tenure);
+            Tenure ending = Objects.requireNonNull(grant).tenure();
             move = new Move(ending.fencingToken(), successor, pinned, new CompletableFuture<>());
             LOG.debug("Node {} gives up leadership '{}': {}", pid(), name, reason);
-            local.beginUnlimitedHandover(ending.ballot(), successor, reason);
-            notifyWatchers();
+            LocalLeadership awake = local;
+            if (awake == null) {
+                // There is no work to wait for.
+                lose(reason);
+            } else {
+                stopAdmitting();
+                awake.beginUnlimitedHandover(ending.ballot(), successor, reason);
+                notifyWatchers();
+            }
         }
     }
 
     /** Ends the tenure, if there is one, without waiting for its work. */
     void lose(String reason) {
-        Tenure ended = tenure;
+        Grant ended = grant;
         if (ended != null) {
-            admissions.publish(null);
-            tenure = null;
-            endedToken = ended.fencingToken();
+            ifAwake(awake -> awake.admissions().publish(null));
+            grant = null;
+            endedToken = ended.tenure().fencingToken();
             names.changed(name);
-            local.revoked(ended, reason);
+            ifAwake(awake -> awake.revoked(ended.tenure(), reason));
             notifyWatchers();
         }
     }
 
     /** Completes the requests for a move that has ended here, now that its result is known or cannot be awaited. */
     void answer(long nextHolder) {
-        if (move != null && tenure == null) {
+        if (move != null && grant == null) {
             move.nextHolder().complete(nextHolder);
         }
     }
 
     void detach() {
-        local.stop("this node was stopped");
+        grant = null;
+        ifAwake(awake -> awake.stop("this node was stopped"));
         answer(0);
         attached = null;
         move = null;
@@ -294,26 +414,28 @@ final class NamedLeadership implements Grantor {
 
     @Override
     public Admission decorate(Admission work) {
-        return new FencedAdmission(work);
+        // The work keeps the local leadership awake.
+        return new FencedAdmission(work, Objects.requireNonNull(local).admissions());
     }
 
     @Override
     public void endLeadership(long successor, boolean evenIfNobodyFollows) {
         SessionLease session = names.session();
-        if (session == null || !local.isLeader()) {
-            local.handoverRefused("this node does not hold the name");
+        LocalLeadership awake = wake();
+        if (session == null || !awake.isLeader()) {
+            awake.handoverRefused("this node does not hold the name");
         } else if (successor == pid()) {
             drain(successor, false, "this node continues with a higher token");
-            local.limitHandover();
+            ifAwake(LocalLeadership::limitHandover);
         } else if (!evenIfNobodyFollows && !names.hasSuccessor(name, session, successor)) {
-            local.handoverRefused(
+            awake.handoverRefused(
                     successor == 0 ? "no other node is a candidate" : "node " + successor + " is not a candidate");
         } else {
             drain(
                     successor,
                     true,
                     successor == 0 ? "this node has resigned" : "it is transferred to node " + successor);
-            local.limitHandover();
+            ifAwake(LocalLeadership::limitHandover);
         }
     }
 
@@ -322,7 +444,7 @@ final class NamedLeadership implements Grantor {
         Attachment current = attached;
         if (current != null) {
             current.post(() -> {
-                if (tenure != null && tenure.ballot().equals(ballot)) {
+                if (grant != null && grant.tenure().ballot().equals(ballot)) {
                     lose("it was handed over");
                 }
             });
@@ -337,8 +459,10 @@ final class NamedLeadership implements Grantor {
     private final class FencedAdmission implements Admission {
 
         private final Admission work;
+        private final Admissions admissions;
 
-        FencedAdmission(Admission work) {
+        FencedAdmission(Admission work, Admissions admissions) {
+            this.admissions = admissions;
             this.work = work;
         }
 

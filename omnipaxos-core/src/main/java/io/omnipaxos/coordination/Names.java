@@ -1,7 +1,6 @@
 package io.omnipaxos.coordination;
 
 import io.omnipaxos.effect.ClockReading;
-import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.message.MessageLimits;
@@ -47,6 +46,9 @@ final class Names {
     final Holdings holdings = new Holdings();
     final NameWatchers watchers = new NameWatchers();
 
+    /** The internal names that have a local leadership. */
+    final Set<NamedLeadership> awake = new LinkedHashSet<>();
+
     private final Coordinator coordinator;
     private final Rebalancer rebalancer;
     private final Map<String, NamedLeadership> ordinary = new ConcurrentSkipListMap<>();
@@ -66,6 +68,7 @@ final class Names {
     /** The number of names for which this node was a candidate when they were last compared with the table. */
     private int wanted;
 
+    private boolean suspended;
     private boolean scheduled;
     private boolean sending;
     private long sentAtNanos;
@@ -142,12 +145,13 @@ final class Names {
         NamedLeadership leadership = find(name);
         if (leadership == null) {
             candidacies.add(name);
-            leadership = new NamedLeadership(name, this);
+            // The table and the scheduler keep the same name.
+            leadership = new NamedLeadership(name.intern(), this);
             Attachment current = attachment;
             if (current != null) {
                 leadership.attach(current);
             }
-            (KeyNames.isInternal(name) ? internal : ordinary).put(name, leadership);
+            (KeyNames.isInternal(name) ? internal : ordinary).put(leadership.name, leadership);
         }
         if (leadership.setDeclared(true)) {
             lingering.remove(leadership);
@@ -301,12 +305,21 @@ final class Names {
         }
     }
 
-    void renewed(Lease lease) {
-        forEach(leadership -> leadership.renewed(lease));
+    void renewed() {
+        suspended = false;
+        ordinary.values().forEach(NamedLeadership::renewed);
+        List.copyOf(awake).forEach(NamedLeadership::renewed);
+    }
+
+    /** Whether the session's lease has run out, and has not been renewed since. */
+    boolean isSuspended() {
+        return suspended;
     }
 
     void suspend(String reason) {
-        forEach(leadership -> leadership.local.suspend(reason));
+        suspended = true;
+        ordinary.values().forEach(leadership -> leadership.suspend(reason));
+        List.copyOf(awake).forEach(leadership -> leadership.suspend(reason));
         allChanged();
     }
 
@@ -314,6 +327,7 @@ final class Names {
         // Comparing takes several tasks, and the next session must not send what was meant for this one.
         unsent.clear();
         forEach(leadership -> leadership.lose(reason));
+        suspended = false;
         allChanged();
     }
 
@@ -447,7 +461,8 @@ final class Names {
 
     /** Thread-safe. */
     boolean callbackWaitsForShutdown() {
-        return ordinary.values().stream().anyMatch(leadership -> leadership.local.callbackWaitsForShutdown());
+        return ordinary.values().stream()
+                .anyMatch(leadership -> leadership.wake().callbackWaitsForShutdown());
     }
 
     /** Completes once all listener calls so far have returned. */
@@ -460,6 +475,7 @@ final class Names {
 
     void tick(Attachment current) {
         SessionLease session = session();
+        awake.removeIf(NamedLeadership::sleep);
         lingering.stream().filter(leadership -> !leadership.hasWork()).forEach(this::enqueue);
         if (failed || session == null || member != candidacies.isMember()) {
             failed = false;

@@ -52,7 +52,7 @@ final class SessionKeeper {
         void unavailable();
 
         /** Also ends a suspension, and is then followed by {@link #resumed}. */
-        void renewed(Lease lease);
+        void renewed();
 
         /** The lease has run out, but the session may still be open. */
         void suspended(String reason);
@@ -171,7 +171,7 @@ final class SessionKeeper {
         if (current != null) {
             suspendIfLapsed();
             if (current.extend(lease)) {
-                listener.renewed(lease);
+                listener.renewed();
                 if (suspended) {
                     suspended = false;
                     listener.resumed();

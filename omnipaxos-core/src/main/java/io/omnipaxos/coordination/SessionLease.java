@@ -29,6 +29,12 @@ final class SessionLease {
         return current != null && current.holdsAt(attachment.host.now()) ? current : null;
     }
 
+    /** Returns the latest lease, even if it has run out, or null once the session has ended. */
+    @Nullable
+    Lease latest() {
+        return lease;
+    }
+
     /** Thread-safe. */
     boolean hasEnded() {
         return lease == null;

@@ -4,20 +4,25 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 import static io.omnipaxos.simulation.CoordinatedCluster.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Placement;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NameStatus;
+import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -135,6 +140,53 @@ class InternalNamesTest {
         simulation.run(timeouts(1));
         assertThat(names(3).hasCandidates(KEY)).isFalse();
         assertThat(cluster.node(2).leaderships().find(KEY)).isEmpty();
+    }
+
+    @Test
+    void closedAdmissionSeesLaterWorkAndRenewsTheTokenAfterAnIdleTime() {
+        cluster.start();
+        declare(List.of(KEY), 1);
+        Leadership leadership = cluster.name(1, KEY);
+        Admission first = leadership.admit();
+        AdmittedWork closed = AdmittedWork.of(first);
+        first.close();
+        simulation.run(timeouts(2));
+
+        Admission later = leadership.admit();
+        CompletableFuture<Boolean> renewed = closed.renewal().renew(later.fencingToken());
+        simulation.run(timeouts(1));
+
+        assertThat(closed.isLeadershipIdle()).isFalse();
+        assertThat(leadership.isLeader()).isFalse();
+        assertThat(leadership.holdsLease(later.fencingToken())).isTrue();
+        later.close();
+        simulation.run(timeouts(2));
+        assertThat(renewed).isCompletedWithValue(true);
+        assertThat(closed.isLeadershipIdle()).isTrue();
+        assertThat(leadership.<Long>call(token -> token)).isGreaterThan(later.fencingToken());
+    }
+
+    @Test
+    void inheritedContextKeepsItsTokenAfterAnIdleTimeAndCannotUseALaterOne() {
+        cluster.start();
+        declare(List.of(KEY), 1);
+        Leadership leadership = cluster.name(1, KEY);
+        AtomicLong admitted = new AtomicLong();
+        WorkContext inherited = leadership.call(token -> {
+            admitted.set(token);
+            return WorkContext.current();
+        });
+        simulation.run(timeouts(2));
+        cluster.node(1).revoke(KEY, "lost");
+        simulation.run(timeouts(2));
+
+        assertThat(leadership.isLeader()).isTrue();
+        inherited
+                .wrap((Runnable) () -> {
+                    assertThat(leadership.fencingToken()).isEqualTo(admitted.get());
+                    assertThatThrownBy(leadership::admit).hasMessage("the work belongs to an earlier leadership");
+                })
+                .run();
     }
 
     @Test

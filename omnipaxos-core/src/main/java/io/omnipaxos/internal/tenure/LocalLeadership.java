@@ -7,6 +7,7 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
@@ -79,10 +80,15 @@ public final class LocalLeadership implements Leadership {
 
     /** @param name empty for the leadership of the cluster */
     public LocalLeadership(String name, LeaseClock clock, Grantor grantor) {
+        this(name, clock, grantor, null);
+    }
+
+    /** @param owner continues this leadership with another instance once this one is unused, or null */
+    public LocalLeadership(String name, LeaseClock clock, Grantor grantor, @Nullable WorkOwner owner) {
         this.name = name;
         this.clock = clock;
         this.grantor = grantor;
-        this.admissions = new Admissions(clock, this::refusal, new Renewal());
+        this.admissions = new Admissions(clock, this::refusal, owner != null ? owner : renewal());
         this.log = new LeadershipLog(name);
         this.listeners = new Listeners(log);
     }
@@ -90,6 +96,11 @@ public final class LocalLeadership implements Leadership {
     /** Returns the admissions, to which the grantor publishes each lease. Thread-safe. */
     public Admissions admissions() {
         return admissions;
+    }
+
+    /** Thread-safe. */
+    public TokenRenewal renewal() {
+        return new Renewal();
     }
 
     /** Adds a listener. If this node leads, the listener receives {@code elected} first. */

@@ -25,6 +25,10 @@ public final class NameTable {
     private final SessionTable.Listener listener;
     private final SortedMap<String, Name> names = new TreeMap<>();
     private final SortedMap<Long, Integer> loads = new TreeMap<>();
+    private final CandidateSets sets = new CandidateSets();
+
+    /** The name that was found last. Each change reads a name several times, and a search among many is most of its cost. */
+    private @Nullable Name recent;
 
     /**
      * The holder of a name.
@@ -34,8 +38,15 @@ public final class NameTable {
     public record Assignment(long session, long token, boolean pinned) {}
 
     private static final class Name {
-        private final SortedMap<Long, Candidacy> candidates = new TreeMap<>();
+        private final String text;
+        private CandidateSets.Shared candidates;
         private @Nullable Assignment assignment;
+
+        Name(String text, CandidateSets.Shared candidates) {
+            // The node that declares the name keeps it too.
+            this.text = text.intern();
+            this.candidates = candidates;
+        }
     }
 
     NameTable(Tokens tokens, Supplier<SortedMap<Long, Session>> sessions, SessionTable.Listener listener) {
@@ -49,15 +60,24 @@ public final class NameTable {
         return Collections.unmodifiableSet(names.keySet());
     }
 
+    private @Nullable Name find(String name) {
+        Name found = recent;
+        if (found == null || !found.text.equals(name)) {
+            found = names.get(name);
+            recent = found;
+        }
+        return found;
+    }
+
     public @Nullable Assignment assignment(String name) {
-        Name known = names.get(name);
+        Name known = find(name);
         return known == null ? null : known.assignment;
     }
 
-    /** Returns a view of the candidates by session. */
+    /** Returns the candidates by session. */
     public Map<Long, Candidacy> candidates(String name) {
-        Name known = names.get(name);
-        return known == null ? Collections.emptySortedMap() : Collections.unmodifiableMap(known.candidates);
+        Name known = find(name);
+        return known == null ? Collections.emptySortedMap() : known.candidates.bySession;
     }
 
     /** Returns a copy of the number of names that each session holds. Sessions without names are absent. */
@@ -95,12 +115,12 @@ public final class NameTable {
     }
 
     void update(long index, long session, NameUpdate update) {
-        Name name = names.computeIfAbsent(update.name(), absent -> new Name());
-        if (update.candidacy() == Candidacy.NONE) {
-            name.candidates.remove(session);
-        } else {
-            name.candidates.put(session, update.candidacy());
+        Name name = find(update.name());
+        if (name == null) {
+            name = new Name(update.name(), sets.acquire(new TreeMap<>()));
+            names.put(name.text, name);
         }
+        name.candidates = sets.change(name.candidates, session, update.candidacy());
         Assignment current = name.assignment;
         if (current != null && current.session() == session && current.token() == update.releasedToken()) {
             tokens.end(current.token());
@@ -111,9 +131,11 @@ public final class NameTable {
             assign(index, name, session, update);
         }
         if (name.assignment == null) {
-            names.remove(update.name());
+            names.remove(name.text);
+            sets.release(name.candidates);
+            recent = null;
         }
-        listener.nameChanged(update.name());
+        listener.nameChanged(name.text);
     }
 
     private void assign(long index, Name name, long sender, NameUpdate update) {
@@ -121,7 +143,7 @@ public final class NameTable {
         if (next == 0) {
             next = successor(update.name(), sender, loads);
         }
-        if (next == 0 && name.candidates.containsKey(sender)) {
+        if (next == 0 && name.candidates.bySession.containsKey(sender)) {
             next = sender;
         }
         if (next != 0) {
@@ -134,7 +156,7 @@ public final class NameTable {
         List<NameUpdate> withdrawals = new ArrayList<>();
         names.forEach((name, state) -> {
             Assignment current = Objects.requireNonNull(state.assignment);
-            if (current.session() == session || state.candidates.containsKey(session)) {
+            if (current.session() == session || state.candidates.bySession.containsKey(session)) {
                 withdrawals.add(new NameUpdate(name, Candidacy.NONE, current.token(), 0, false));
             }
         });
@@ -149,8 +171,8 @@ public final class NameTable {
             out.writeUTF(entry.getKey());
             SessionCodec.writeLongs(out, assignment.session(), assignment.token());
             out.writeBoolean(assignment.pinned());
-            out.writeInt(name.candidates.size());
-            for (Map.Entry<Long, Candidacy> candidate : name.candidates.entrySet()) {
+            out.writeInt(name.candidates.bySession.size());
+            for (Map.Entry<Long, Candidacy> candidate : name.candidates.bySession.entrySet()) {
                 out.writeLong(candidate.getKey());
                 SessionCodec.writeConstant(out, candidate.getValue());
             }
@@ -159,15 +181,17 @@ public final class NameTable {
 
     void readFrom(DataInput in) throws IOException {
         for (int left = in.readInt(); left > 0; left--) {
-            Name name = new Name();
-            names.put(in.readUTF(), name);
+            String text = in.readUTF();
             Assignment assignment = new Assignment(in.readLong(), in.readLong(), in.readBoolean());
-            name.assignment = assignment;
             tokens.restore(assignment.token());
             loads.merge(assignment.session(), 1, Integer::sum);
-            for (int candidates = in.readInt(); candidates > 0; candidates--) {
-                name.candidates.put(in.readLong(), SessionCodec.readConstant(in, Candidacy.values()));
+            SortedMap<Long, Candidacy> candidates = new TreeMap<>();
+            for (int count = in.readInt(); count > 0; count--) {
+                candidates.put(in.readLong(), SessionCodec.readConstant(in, Candidacy.values()));
             }
+            Name name = new Name(text, sets.acquire(candidates));
+            name.assignment = assignment;
+            names.put(name.text, name);
         }
     }
 }
