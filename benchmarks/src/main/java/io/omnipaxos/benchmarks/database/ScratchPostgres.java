@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
 /** A PostgreSQL server with default settings on a free loopback port, with its data in a temporary directory. */
@@ -20,7 +22,8 @@ public final class ScratchPostgres implements AutoCloseable {
     private final Path directory = Files.createTempDirectory("postgres");
     private final int port;
 
-    public ScratchPostgres() throws IOException {
+    /** @param settings that replace the defaults, each as {@code name=value} */
+    public ScratchPostgres(String... settings) throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
@@ -31,10 +34,20 @@ public final class ScratchPostgres implements AutoCloseable {
         }
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         run("initdb", "-U", "benchmark", "-A", "trust", "--no-sync");
-        run("pg_ctl", "-l", "log", "-o", "-h 127.0.0.1 -k '' -p " + port, "start");
+        String options = Stream.of(settings).map(setting -> " -c " + setting).collect(Collectors.joining());
+        run("pg_ctl", "-l", "log", "-o", "-h 127.0.0.1 -k '' -p " + port + options, "start");
+    }
+
+    public int port() {
+        return port;
     }
 
     public String url() {
+        return url(port);
+    }
+
+    /** Returns the URL for a port that leads to such a server. */
+    public static String url(int port) {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=benchmark";
     }
 

@@ -74,7 +74,7 @@ final class DbSchedulerKeys implements KeyNode.Keys {
         List<SchedulableInstance<?>> instances = new ArrayList<>();
         for (int key = 0; key < plan.keys(); key++) {
             instances.add(task.schedulableInstance(
-                    String.valueOf(key), new PlainScheduleAndData(new CronSchedule(plan.cron(key), ZoneOffset.UTC))));
+                    KeyPlan.name(key), new PlainScheduleAndData(new CronSchedule(plan.cron(key), ZoneOffset.UTC))));
         }
         scheduler.scheduleBatch(instances);
         jdbc.execute("vacuum analyze scheduled_tasks");

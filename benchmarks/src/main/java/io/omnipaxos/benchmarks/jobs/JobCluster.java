@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Three {@link JobNode} processes. Their data and logs are in a new directory below {@code target}. */
+/** {@link JobNode} processes, of which embedded mode has three. Their data and logs are in a new directory below {@code target}. */
 final class JobCluster implements AutoCloseable {
 
     static final List<Integer> NODES = List.of(1, 2, 3);
@@ -125,7 +125,7 @@ final class JobCluster implements AutoCloseable {
     int awaitLeader() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (System.nanoTime() < deadline) {
-            for (int node : NODES) {
+            for (int node : processes.keySet()) {
                 if (token(node) != 0) {
                     return node;
                 }

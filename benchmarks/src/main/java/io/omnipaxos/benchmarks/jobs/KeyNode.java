@@ -2,6 +2,8 @@ package io.omnipaxos.benchmarks.jobs;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.benchmarks.database.CountingDataSource;
+import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.node.ServiceLog;
 import io.omnipaxos.spring.scheduling.KeyedJobs;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.lang.management.ManagementFactory;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,7 +22,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
-/** What a {@link JobNode} of the {@link KeyedJobBenchmark} consists of: one scheduler, whose runs only note when they start. */
+/** What a {@link JobNode} of the {@link KeyedJobBenchmark} consists of: one scheduler, whose runs only note when they start, and may then fail. */
 final class KeyNode {
 
     /** Either library's way to run many keys. */
@@ -33,6 +36,11 @@ final class KeyNode {
 
         /** Returns -1 until all keys have their schedule, and then a number that changes when a key moves to another node. */
         long state();
+
+        /** Returns what the library has recorded for a key. */
+        default String describe(int key) {
+            return "";
+        }
     }
 
     /** @param second when the key was due */
@@ -65,9 +73,15 @@ final class KeyNode {
             @Value("${contender}") KeyedJobBenchmark.Contender contender,
             @Value("${threads}") int threads,
             @Value("${rerun}") boolean rerun,
+            @Value("${failing}") int failingPercent,
             @Value("${polling}") long pollingMillis) {
-        BiConsumer<String, Instant> work = (key, due) -> starts.add(new Start(
-                Integer.parseInt(key), due.getEpochSecond(), System.currentTimeMillis() - due.toEpochMilli()));
+        BiConsumer<String, Instant> work = (key, due) -> {
+            starts.add(new Start(
+                    KeyPlan.number(key), due.getEpochSecond(), System.currentTimeMillis() - due.toEpochMilli()));
+            if (ThreadLocalRandom.current().nextInt(100) < failingPercent) {
+                throw new IllegalStateException(KeyHistories.error());
+            }
+        };
         return switch (contender) {
             case DATABASE, EMBEDDED ->
                 new OmniPaxosKeys(
@@ -78,11 +92,20 @@ final class KeyNode {
     }
 
     @Bean
-    JobNode.Questions questions(Keys keys, CountingDataSource dataSource) {
+    JobNode.Questions questions(ApplicationContext context, Keys keys, CountingDataSource dataSource) {
         return question -> {
             String[] words = question.split(" ", -1);
             switch (words[0]) {
-                case "prepare" -> keys.prepare(new KeyPlan(Integer.parseInt(words[1]), Long.parseLong(words[2])));
+                case "prepare" -> keys.prepare(plan(words));
+                case "age" ->
+                    KeyHistories.append(context.getBean(ServiceLog.class), plan(words), Integer.parseInt(words[3]));
+                case "describe" -> {
+                    return keys.describe(Integer.parseInt(words[1]));
+                }
+                case "lost" -> {
+                    return String.valueOf(
+                            context.getBean(Coordinator.class).status().sessionsLost());
+                }
                 case "publish" -> keys.publish();
                 default -> {
                     return String.valueOf(read(words[0], keys, dataSource));
@@ -90,6 +113,10 @@ final class KeyNode {
             }
             return "";
         };
+    }
+
+    private static KeyPlan plan(String[] words) {
+        return new KeyPlan(Integer.parseInt(words[1]), Long.parseLong(words[2]));
     }
 
     private Object read(String figure, Keys keys, CountingDataSource dataSource) {

@@ -3,6 +3,7 @@ package io.omnipaxos.benchmarks.jobs;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.UUID;
 
 /**
  * The cron expressions of the keys 0 to {@code keys - 1}, in UTC.
@@ -18,6 +19,20 @@ record KeyPlan(int keys, long second) {
     /** Nothing is due during the benchmark. */
     static KeyPlan idle(int keys) {
         return new KeyPlan(keys, Instant.now().getEpochSecond() - 3600);
+    }
+
+    /** Keys are as long as a UUID. */
+    static String name(int key) {
+        return new UUID(key * 0x9e3779b97f4a7c15L, key).toString();
+    }
+
+    static int number(String name) {
+        return (int) UUID.fromString(name).getLeastSignificantBits();
+    }
+
+    /** Returns the schedule as a key's record names it. */
+    String schedule(int key) {
+        return "cron " + cron(key) + " (UTC)";
     }
 
     String cron(int key) {

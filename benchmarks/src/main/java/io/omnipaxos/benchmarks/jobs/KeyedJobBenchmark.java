@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -18,15 +19,19 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * Runs the same keys and schedules with keyed jobs and with db-scheduler, one after another, each on three processes and the same
  * PostgreSQL server. Fails if a time does not start, or starts twice. The constants name the system properties that select parts.
  *
- * <p>Each process has ten threads, and a run only notes its start. The keys are due at once, or spread over the
+ * <p>Each process has ten threads. A run only notes its start, and a tenth of the runs then fail. Each key begins
+ * with a {@linkplain KeyHistories full history}. The keys are due at once, or spread over the
  * seconds of the minute, of which 15 are measured. db-scheduler runs with its defaults, and tuned: it polls every 100
  * ms with lock-and-fetch and the limits 4 and 20 of its own benchmark.
  *
- * <p>Idle figures are for one process: the CPU time of its Java threads, and its heap after a collection, with one or
- * two runs in each key's history. The idle period of ten seconds mostly misses the listing of the keys and the check
+ * <p>Idle figures are for one process: the CPU time of its Java threads, and its heap after a collection.
+ * The idle period of ten seconds mostly misses the listing of the keys and the check
  * of all jobs once a minute; {@code -Didle=60} includes them.
  *
- * <p>The benchmark starts its own server. {@code -Djvm} replaces the options of the processes, which select the C1
+ * <p>The part {@code rolling} stops and starts each process in turn before the bursts, and fails if a session was lost.
+ *
+ * <p>The benchmark starts its own server. {@code -Ddistant=true} adds 1 ms to each round trip to it, and 2 ms to each
+ * commit. {@code -Djvm} replaces the options of the processes, which select the C1
  * compiler and the serial collector. {@code -Drerun=true} adds {@code rerunInterrupted()}, with which a node claims
  * up to 128 runs ahead instead of two for each thread.
  */
@@ -39,6 +44,12 @@ public final class KeyedJobBenchmark {
     private static final List<String> KEYS = list("keys", "1000,10000");
 
     private static final List<String> PARTS = list("parts", "burst,idle,spread");
+    /** Embedded mode needs three. */
+    private static final List<Integer> NODES =
+            IntStream.rangeClosed(1, Integer.getInteger("replicas", 3)).boxed().toList();
+
+    private static final boolean DISTANT = Boolean.getBoolean("distant");
+    private static final int FAILING_PERCENT = Integer.getInteger("failing", 10);
     private static final int THREADS = Integer.getInteger("threads", 10);
     private static final int POLLING_MILLIS = Integer.getInteger("polling", 100);
     private static final int BURSTS = Integer.getInteger("bursts", 1);
@@ -47,6 +58,9 @@ public final class KeyedJobBenchmark {
 
     /** For a change of the keys, and for the last start of a measurement. */
     private static final int TIMEOUT_SECONDS = Integer.getInteger("timeout", 120);
+
+    /** Longer than the interval of rebalancing. */
+    private static final long STABLE_MILLIS = 3000;
 
     enum Contender {
         DATABASE,
@@ -57,38 +71,46 @@ public final class KeyedJobBenchmark {
 
     private final String name;
     private final JobCluster cluster;
+    private final boolean ours;
     private boolean correct = true;
+    private long sessionsLost;
 
-    private KeyedJobBenchmark(String name, JobCluster cluster) {
+    private KeyedJobBenchmark(String name, JobCluster cluster, boolean ours) {
+        this.ours = ours;
         this.name = name;
         this.cluster = cluster;
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         boolean correct = true;
-        try (ScratchPostgres server = new ScratchPostgres()) {
+        try (ScratchPostgres server = new ScratchPostgres(
+                        "max_connections=600", "commit_siblings=0", "commit_delay=" + (DISTANT ? 1800 : 0));
+                DistantLink link = new DistantLink(server.port())) {
+            String url = DISTANT ? ScratchPostgres.url(link.port()) : server.url();
             for (String name : CONTENDERS) {
                 Contender contender = Contender.valueOf(name.toUpperCase(Locale.ROOT));
                 boolean ours = contender == Contender.DATABASE || contender == Contender.EMBEDDED;
                 new JdbcTemplate(new DriverManagerDataSource(server.url())).execute(DbSchedulerKeys.SCHEMA);
                 try (JobCluster cluster = new JobCluster(
-                        new String[] {contender == Contender.EMBEDDED ? "embedded" : "database", server.url()},
+                        new String[] {contender == Contender.EMBEDDED ? "embedded" : "database", url},
                         KeyNode.class,
                         "--omnipaxos.enabled=" + ours,
+                        "--omnipaxos.scheduling.max-keys=" + KEYS.get(KEYS.size() - 1),
+                        "--failing=" + FAILING_PERCENT,
                         "--contender=" + contender,
                         "--threads=" + THREADS,
                         "--rerun=" + Boolean.getBoolean("rerun"),
                         "--polling=" + POLLING_MILLIS)) {
-                    cluster.start(JobCluster.NODES);
+                    cluster.start(NODES);
                     if (ours) {
                         int unused = cluster.awaitLeader();
                     }
-                    correct &= new KeyedJobBenchmark(name, cluster).run();
+                    correct &= new KeyedJobBenchmark(name, cluster, ours).run();
                 }
             }
         }
         if (!correct) {
-            throw new IllegalStateException("Times were lost or repeated");
+            throw new IllegalStateException("Times were lost or repeated, or sessions were lost");
         }
     }
 
@@ -96,11 +118,20 @@ public final class KeyedJobBenchmark {
         if (PARTS.contains("idle")) {
             idle(0);
         }
+        int aged = 0;
         for (String size : KEYS) {
             int keys = Integer.parseInt(size);
+            KeyPlan idle = KeyPlan.idle(keys);
+            if (ours) {
+                cluster.ask(1, "age " + keys + " " + idle.second() + " " + aged);
+                aged = keys;
+            }
             long began = System.nanoTime();
-            change(KeyPlan.idle(keys), 2000);
-            print(keys, "added", "placed after %.1f s", (System.nanoTime() - began) / 1e9 - 2);
+            change(idle, STABLE_MILLIS);
+            print(keys, "added", "placed after %.1f s", (System.nanoTime() - began) / 1e9 - STABLE_MILLIS / 1e3);
+            if (ours && PARTS.contains("rolling")) {
+                rollingUpdate(idle);
+            }
             if (size.equals(KEYS.get(0))) {
                 burst(keys, "warm-up");
             }
@@ -116,7 +147,33 @@ public final class KeyedJobBenchmark {
                 measure(plan, "spread", now() + 3, SPREAD_SECONDS);
             }
         }
-        return correct;
+        if (ours) {
+            sessionsLost += sum("lost");
+            print(aged, "sessions", "%d lost", sessionsLost);
+        }
+        return correct && sessionsLost == 0;
+    }
+
+    private void rollingUpdate(KeyPlan plan) throws IOException, InterruptedException {
+        for (int node : NODES) {
+            long began = System.nanoTime();
+            sessionsLost += Long.parseLong(cluster.ask(node, "lost"));
+            cluster.stop(node, "TERM");
+            long stopped = System.nanoTime();
+            cluster.start(List.of(node));
+            cluster.ask(node, "prepare " + plan.keys() + " " + plan.second());
+            cluster.ask(node, "publish");
+            long listed = System.nanoTime();
+            change(plan, 3 * STABLE_MILLIS);
+            print(
+                    plan.keys(),
+                    "rolling",
+                    "node %d stopped in %.1f s, started in %.1f s, balanced after %.1f s",
+                    node,
+                    (stopped - began) / 1e9,
+                    (listed - stopped) / 1e9,
+                    (System.nanoTime() - listed) / 1e9 - 3 * STABLE_MILLIS / 1e3);
+        }
     }
 
     /** Tries a later time if the new schedules were not in place two seconds before it. */
@@ -134,7 +191,7 @@ public final class KeyedJobBenchmark {
 
     /** Returns when all keys have their schedules, and none has moved for the given time. */
     private void change(KeyPlan plan, long stableMillis) throws IOException, InterruptedException {
-        for (int node : JobCluster.NODES) {
+        for (int node : NODES) {
             cluster.ask(node, "prepare " + plan.keys() + " " + plan.second());
         }
         cluster.ask(1, "publish");
@@ -189,11 +246,14 @@ public final class KeyedJobBenchmark {
                 missing.size(),
                 repeated,
                 sum("cpu") / 1e6 / delays.size());
+        for (Start start : missing.stream().limit(20).toList()) {
+            print(plan.keys(), "lost", "second %d of %s", start.second(), cluster.ask(1, "describe " + start.key()));
+        }
     }
 
     private List<Start> takeStarts() throws IOException {
         List<Start> starts = new ArrayList<>();
-        for (int node : JobCluster.NODES) {
+        for (int node : NODES) {
             Stream.of(cluster.ask(node, "starts").split(" "))
                     .filter(text -> !text.isEmpty())
                     .forEach(text -> starts.add(Start.parse(text)));
@@ -206,7 +266,7 @@ public final class KeyedJobBenchmark {
     }
 
     private void idle(int keys) throws IOException, InterruptedException {
-        int nodes = JobCluster.NODES.size();
+        int nodes = NODES.size();
         long heap = sum("heap");
         Thread.sleep(1000);
         long statements = sum("statements");
@@ -223,7 +283,7 @@ public final class KeyedJobBenchmark {
 
     private long sum(String figure) throws IOException {
         long sum = 0;
-        for (int node : JobCluster.NODES) {
+        for (int node : NODES) {
             sum += Long.parseLong(cluster.ask(node, figure));
         }
         return sum;

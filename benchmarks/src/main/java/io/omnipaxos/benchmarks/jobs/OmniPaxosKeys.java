@@ -15,9 +15,15 @@ import java.util.stream.IntStream;
 /** A keyed job with default options, apart from its number of threads and, by choice, reruns. */
 final class OmniPaxosKeys implements KeyNode.Keys {
 
+    /** How many keys show whether keys are still moving. */
+    private static final int SAMPLE = 1000;
+
     private final ScheduledJobs records;
     private final KeyedJob job;
     private volatile KeyPlan plan = KeyPlan.idle(0);
+
+    /** The keys below this one were seen with the schedule of the plan. */
+    private int placed;
 
     OmniPaxosKeys(KeyedJobs jobs, ScheduledJobs records, int threads, boolean rerun, BiConsumer<String, Instant> work) {
         this.records = records;
@@ -32,13 +38,14 @@ final class OmniPaxosKeys implements KeyNode.Keys {
     private List<JobKey> list() {
         KeyPlan current = plan;
         return IntStream.range(0, current.keys())
-                .mapToObj(key -> JobKey.cron(String.valueOf(key), current.cron(key), ZoneOffset.UTC))
+                .mapToObj(key -> JobKey.cron(KeyPlan.name(key), current.cron(key), ZoneOffset.UTC))
                 .toList();
     }
 
     @Override
     public void prepare(KeyPlan next) {
         plan = next;
+        placed = 0;
     }
 
     @Override
@@ -48,14 +55,26 @@ final class OmniPaxosKeys implements KeyNode.Keys {
 
     @Override
     public long state() {
-        long tokens = 0;
-        for (int key = 0; key < plan.keys(); key++) {
-            JobRecord record = records.record(job.nameOf(String.valueOf(key)));
-            if (record.schedule("cron " + plan.cron(key) + " (UTC)") == null) {
+        for (; placed < plan.keys(); placed++) {
+            JobRecord record = record(placed);
+            // The histories are written with token 1.
+            if (record.schedule(plan.schedule(placed)) == null || record.turn().token() == 1) {
                 return -1;
             }
-            tokens += record.turn().token();
+        }
+        long tokens = 0;
+        for (int key = 0; key < plan.keys(); key += 1 + plan.keys() / (SAMPLE + 1)) {
+            tokens += record(key).turn().token();
         }
         return tokens;
+    }
+
+    @Override
+    public String describe(int key) {
+        return record(key).toString();
+    }
+
+    private JobRecord record(int key) {
+        return records.record(job.nameOf(KeyPlan.name(key)));
     }
 }
