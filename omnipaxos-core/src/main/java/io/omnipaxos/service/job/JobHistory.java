@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** Decides which parts of a job's past stay in its record. */
 final class JobHistory {
@@ -28,19 +27,29 @@ final class JobHistory {
 
     /** Removes the oldest settled runs, except for the given number of failures. */
     static void trimRuns(List<RunRecord> runs, int failures) {
-        Predicate<RunRecord> settled = run -> !run.isRunning() && !run.rerunPending();
-        List<RunRecord> ended = runs.stream().filter(settled).toList();
-        List<RunRecord> keptFailures =
-                latest(ended.stream().filter(run -> run.outcome().isFailure()).toList(), failures);
-        ended.subList(0, Math.max(0, ended.size() - RUNS)).stream()
-                .filter(run -> !keptFailures.contains(run))
-                .forEach(runs::remove);
+        List<RunRecord> keptFailures = new ArrayList<>(failures);
+        int settled = 0;
+        for (int i = runs.size() - 1; i >= 0; i--) {
+            RunRecord run = runs.get(i);
+            if (isSettled(run)) {
+                settled++;
+                if (run.outcome().isFailure() && keptFailures.size() < failures) {
+                    keptFailures.add(run);
+                } else if (settled > RUNS) {
+                    runs.remove(i);
+                }
+            }
+        }
         while (runs.size() > MAX_RUNS) {
             runs.remove(runs.stream()
-                    .filter(settled.and(run -> !keptFailures.contains(run)))
+                    .filter(run -> isSettled(run) && !keptFailures.contains(run))
                     .findFirst()
                     .orElse(runs.get(0)));
         }
+    }
+
+    private static boolean isSettled(RunRecord run) {
+        return !run.isRunning() && !run.rerunPending();
     }
 
     /** Adds times, or extends the schedule's latest range with them. Skipped times never displace missed ones. */
@@ -78,15 +87,20 @@ final class JobHistory {
      * made it up, and must not be rerun then.
      */
     static List<Long> trim(List<RunRecord> runs, List<PassedTimes> passed, List<Long> madeUpBefore) {
-        SortedSet<Long> madeUp = new TreeSet<>(madeUpBefore);
-        runs.stream()
-                .filter(run -> run.outcome() == Outcome.SUCCEEDED)
-                .forEach(run -> madeUp.add(run.claim().scheduledAt()));
+        List<Long> succeeded = new ArrayList<>(madeUpBefore);
+        for (RunRecord run : runs) {
+            if (run.outcome() == Outcome.SUCCEEDED) {
+                succeeded.add(run.claim().scheduledAt());
+            }
+        }
         trimRuns(runs, FAILURES);
         while (true) {
-            madeUp.removeIf(time -> passed.stream().noneMatch(times -> times.spans(time))
-                    && runs.stream()
-                            .noneMatch(run -> run.claim().scheduledAt() == time && run.outcome() != Outcome.SUCCEEDED));
+            SortedSet<Long> madeUp = new TreeSet<>();
+            for (Long time : succeeded) {
+                if (looksUndone(time, runs, passed)) {
+                    madeUp.add(time);
+                }
+            }
             if (madeUp.size() <= MAX_MADE_UP) {
                 return new ArrayList<>(madeUp);
             }
@@ -94,7 +108,18 @@ final class JobHistory {
         }
     }
 
-    private static <T> List<T> latest(List<T> all, int count) {
-        return all.subList(Math.max(0, all.size() - count), all.size());
+    /** Every replica asks this several times for each run, so it uses no streams. */
+    private static boolean looksUndone(long time, List<RunRecord> runs, List<PassedTimes> passed) {
+        for (RunRecord run : runs) {
+            if (run.outcome() != Outcome.SUCCEEDED && run.claim().scheduledAt() == time) {
+                return true;
+            }
+        }
+        for (PassedTimes times : passed) {
+            if (times.spans(time)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

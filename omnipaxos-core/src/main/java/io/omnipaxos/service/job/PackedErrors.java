@@ -5,11 +5,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
-import java.util.zip.InflaterInputStream;
+import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +46,12 @@ final class PackedErrors {
             }
         });
         if (deflater == null) {
-            deflater = new Deflater();
+            deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
         }
         deflater.reset();
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        packed.writeBytes(
+                ByteBuffer.allocate(Integer.BYTES).putInt(plain.length).array());
         try (DeflaterOutputStream out = new DeflaterOutputStream(packed, deflater)) {
             out.write(plain);
         } catch (IOException inMemory) {
@@ -60,20 +64,20 @@ final class PackedErrors {
         if (packed.length == 0) {
             return List.of();
         }
-        try (InflaterInputStream source = new InflaterInputStream(new ByteArrayInputStream(packed))) {
-            ByteArrayOutputStream plain = new ByteArrayOutputStream(0);
-            byte[] buffer = new byte[1024];
-            for (int length = source.read(buffer); length > 0; length = source.read(buffer)) {
-                plain.write(buffer, 0, length);
-            }
-            DataInputStream in = new DataInputStream(new ByteArrayInputStream(plain.toByteArray()));
+        Inflater inflater = new Inflater(true);
+        try {
+            inflater.setInput(packed, Integer.BYTES, packed.length - Integer.BYTES);
+            byte[] plain = new byte[ByteBuffer.wrap(packed).getInt()];
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(plain, 0, inflater.inflate(plain)));
             List<String> errors = new ArrayList<>();
             while (in.available() > 0) {
                 errors.add(in.readUTF());
             }
             return errors;
-        } catch (IOException inMemory) {
-            throw new UncheckedIOException(inMemory);
+        } catch (IOException | DataFormatException inMemory) {
+            throw new IllegalStateException(inMemory);
+        } finally {
+            inflater.end();
         }
     }
 }

@@ -29,21 +29,32 @@ final class RecordTable {
     /** A power of two, and more than the keys that a node starts at once. */
     private static final int CACHED = 512;
 
-    /** Each value is a {@link JobRecord} or a {@link PackedRecord}. */
-    private final SortedMap<String, Object> sorted = new ConcurrentSkipListMap<>();
+    private final SortedMap<String, Cell> sorted = new ConcurrentSkipListMap<>();
 
     /** The same records. Each step of a job reads its record, and a search among thousands of keys would be most of its cost. */
-    private final Map<String, Object> byName = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Map<String, Cell> byName = Collections.synchronizedMap(new LinkedHashMap<>());
 
     /** The records that were used last, by the hash of their name. */
     private final AtomicReferenceArray<@Nullable Unpacked> cache = new AtomicReferenceArray<>(CACHED);
 
     private final PackedErrors errors = new PackedErrors();
 
+    /** Lets a record change without a search in the sorted map. */
+    private static final class Cell {
+
+        /** A {@link JobRecord} or a {@link PackedRecord}. */
+        volatile Object record;
+
+        Cell(Object record) {
+            this.record = record;
+        }
+    }
+
     private record Unpacked(PackedRecord packed, JobRecord record) {}
 
     JobRecord get(String name) {
-        Object stored = byName.getOrDefault(name, JobRecord.EMPTY);
+        Cell cell = byName.get(name);
+        Object stored = cell == null ? JobRecord.EMPTY : cell.record;
         if (!(stored instanceof PackedRecord packed)) {
             return (JobRecord) stored;
         }
@@ -62,19 +73,26 @@ final class RecordTable {
             byName.remove(name);
             return;
         }
-        Object former = byName.get(name);
-        Object stored = KeyNames.isKey(name) ? pack(name, record, former) : record;
+        Cell cell = byName.get(name);
+        Object stored = KeyNames.isKey(name) ? pack(name, record, cell) : record;
+        if (cell != null) {
+            cell.record = stored;
+            return;
+        }
         // The scheduler keeps the name of each key too.
-        String shared = former == null ? name.intern() : name;
-        byName.put(shared, stored);
-        sorted.put(shared, stored);
+        String shared = name.intern();
+        Cell added = new Cell(stored);
+        byName.put(shared, added);
+        sorted.put(shared, added);
     }
 
-    private PackedRecord pack(String name, JobRecord record, @Nullable Object former) {
+    private PackedRecord pack(String name, JobRecord record, @Nullable Cell former) {
         List<String> thrown = PackedErrors.of(record);
         PackedRecord packed = new PackedRecord(
                 record,
-                former instanceof PackedRecord known && thrown.equals(PackedErrors.of(get(name)))
+                former != null
+                                && former.record instanceof PackedRecord known
+                                && thrown.equals(PackedErrors.of(get(name)))
                         ? known.errors
                         : errors.pack(thrown));
         cache.set(slot(name), new Unpacked(packed, record));
@@ -93,25 +111,28 @@ final class RecordTable {
 
     /** As {@link #view}, but of the records as they are now. */
     SortedMap<String, JobRecord> copy() {
-        return new View(new TreeMap<>(sorted));
+        SortedMap<String, Cell> copy = new TreeMap<>(sorted);
+        copy.replaceAll((name, cell) -> new Cell(cell.record));
+        return new View(copy);
     }
 
-    private static JobRecord unpack(Object stored) {
+    private static JobRecord unpack(Cell cell) {
+        Object stored = cell.record;
         return stored instanceof PackedRecord packed ? packed.unpack() : (JobRecord) stored;
     }
 
     @SuppressWarnings("JdkObsolete") // The type of JobService.records().
     private static final class View extends AbstractMap<String, JobRecord> implements SortedMap<String, JobRecord> {
 
-        private final SortedMap<String, Object> stored;
+        private final SortedMap<String, Cell> stored;
 
-        View(SortedMap<String, Object> stored) {
+        View(SortedMap<String, Cell> stored) {
             this.stored = stored;
         }
 
         @Override
         public @Nullable JobRecord get(Object name) {
-            Object found = stored.get(name);
+            Cell found = stored.get(name);
             return found == null ? null : unpack(found);
         }
 
