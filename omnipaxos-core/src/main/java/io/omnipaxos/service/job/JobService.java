@@ -55,6 +55,11 @@ public final class JobService implements Service {
         return table.get(job);
     }
 
+    /** As {@link #record}, but the runs may lack their errors. Several times faster in a scan of many keys. */
+    public JobRecord outline(String job) {
+        return table.outline(job);
+    }
+
     /** A live view of all records by name. Each read of a key's record creates it anew, so scan the names where they suffice. */
     public SortedMap<String, JobRecord> records() {
         return table.view();

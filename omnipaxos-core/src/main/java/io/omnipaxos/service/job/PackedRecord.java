@@ -43,6 +43,10 @@ final class PackedRecord {
         return new Reader(PackedErrors.unpack(errors)).read();
     }
 
+    JobRecord unpackWithoutErrors() {
+        return new Reader(List.of()).read();
+    }
+
     private static final class Writer {
 
         private final List<@Nullable String> texts = new ArrayList<>();
@@ -188,7 +192,7 @@ final class PackedRecord {
             Outcome outcome = OUTCOMES[(int) number()];
             long duration = number();
             long flags = number();
-            String error = (flags & 1) != 0 ? thrown.get(nextError++) : null;
+            String error = (flags & 1) != 0 && !thrown.isEmpty() ? thrown.get(nextError++) : null;
             return new RunRecord(id, claim, outcome, duration, error, (flags & 2) != 0, (flags & 4) != 0);
         }
 

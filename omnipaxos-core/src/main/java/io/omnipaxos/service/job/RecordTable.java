@@ -66,6 +66,12 @@ final class RecordTable {
         return cached.record();
     }
 
+    JobRecord outline(String name) {
+        Cell cell = byName.get(name);
+        Object stored = cell == null ? JobRecord.EMPTY : cell.record;
+        return stored instanceof PackedRecord packed ? packed.unpackWithoutErrors() : (JobRecord) stored;
+    }
+
     /** An empty record is removed. */
     void put(String name, JobRecord record) {
         if (record.isEmpty()) {

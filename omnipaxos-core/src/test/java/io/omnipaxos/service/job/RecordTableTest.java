@@ -64,6 +64,10 @@ class RecordTableTest {
         table.put(KEY, record);
 
         assertThat(table.view().get(KEY)).isEqualTo(record);
+        assertThat(table.outline(KEY))
+                .usingRecursiveComparison()
+                .ignoringFields("runs.error")
+                .isEqualTo(record);
     }
 
     @Test
