@@ -1,33 +1,116 @@
 package io.omnipaxos.spring;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethodWhere;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.OmniPaxosNode;
+import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.node.NodeFactory;
 import io.omnipaxos.spring.node.RestartableNode;
+import java.time.Clock;
+import java.util.List;
+import java.util.Random;
+import java.util.Timer;
+import java.util.stream.Stream;
 
 @AnalyzeClasses(
         packages = {"io.omnipaxos.spring", "io.omnipaxos.internal"},
         importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTests {
 
-    /** The relocated HttpCore has cycles of its own. */
+    private static final String JOBS = "io.omnipaxos.internal.jobs";
+
+    /** The relocated HttpCore has cycles of its own. The jobs use the released values of the facades that they implement. */
     @ArchTest
     static final ArchRule packagesHaveNoCycles = slices().matching("io.omnipaxos.(**)")
             .should()
             .beFreeOfCycles()
-            .ignoreDependency(resideInAPackage("io.omnipaxos.spring.http.core5.."), alwaysTrue());
+            .ignoreDependency(resideInAPackage("io.omnipaxos.spring.http.core5.."), alwaysTrue())
+            .ignoreDependency(resideInAPackage(JOBS + ".."), resideInAPackage("io.omnipaxos.spring.scheduling"));
+
+    @ArchTest
+    static final ArchRule jobPackagesDependDownward = CompositeArchRule.of(List.of(
+            usesOnly(".engine"),
+            usesOnly(".runtime", ".engine"),
+            usesOnly(".keys", ".runtime", ".engine"),
+            usesOnly(".report", ".keys", ".runtime", ".engine"),
+            usesOnly("", ".report", ".keys", ".runtime", ".engine")));
+
+    @ArchTest
+    static final ArchRule theJobEngineKnowsNoFrameworkClockOrThread = classes()
+            .that()
+            .resideInAPackage(JOBS + ".engine")
+            .should()
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                            JOBS + ".engine",
+                            "io.omnipaxos.service.job",
+                            "java.lang",
+                            "java.time",
+                            "java.time.zone",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.regex",
+                            "java.util.stream",
+                            "org.jspecify.annotations")
+                    .or(belongToAnyOf(
+                            Ballot.class, DaylightSaving.class, Leader.class, LeaseState.class, RunFacts.class))
+                    .and(not(belongToAnyOf(
+                            Clock.class,
+                            JobService.class,
+                            Random.class,
+                            Runtime.class,
+                            System.class,
+                            Thread.class,
+                            ThreadLocal.class,
+                            Timer.class))))
+            .andShould(never(callMethodWhere(target(nameMatching("now|systemDefault|wait|notify(All)?"))
+                    .and(target(owner(resideInAPackage("java..")))))));
+
+    @ArchTest
+    static final ArchRule theJobEngineHasNoLocks = noMembers()
+            .that()
+            .areDeclaredInClassesThat()
+            .resideInAPackage(JOBS + ".engine")
+            .should()
+            .haveModifier(JavaModifier.SYNCHRONIZED)
+            .orShould()
+            .haveModifier(JavaModifier.VOLATILE);
+
+    @ArchTest
+    static final ArchRule schedulingHasOnlyPublishedTypes = classes()
+            .that()
+            .resideInAPackage("io.omnipaxos.spring.scheduling")
+            .and()
+            .areTopLevelClasses()
+            .and()
+            .doNotHaveSimpleName("package-info")
+            .should()
+            .bePublic();
 
     /** The failure analyzers describe the properties, and no class depends on them. */
     @ArchTest
@@ -55,6 +138,7 @@ class ArchitectureTests {
                     "io.omnipaxos.spring.scope..",
                     "io.omnipaxos.spring.shedlock..",
                     "io.omnipaxos.spring.state..",
+                    "io.omnipaxos.internal.jobs..",
                     "io.omnipaxos.internal.locks..",
                     "io.omnipaxos.internal.fencing..",
                     "io.omnipaxos.internal.jdbc..",
@@ -88,4 +172,15 @@ class ArchitectureTests {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.hc..", "io.omnipaxos.spring.http.core5..");
+
+    private static ArchRule usesOnly(String layer, String... lower) {
+        String[] allowed = Stream.concat(Stream.of(layer), Stream.of(lower))
+                .map(JOBS::concat)
+                .toArray(String[]::new);
+        return noClasses()
+                .that()
+                .resideInAPackage(JOBS + layer)
+                .should()
+                .dependOnClassesThat(resideInAPackage(JOBS + "..").and(not(resideInAnyPackage(allowed))));
+    }
 }

@@ -5,9 +5,11 @@ public final class Timers {
 
     private final boolean recorded;
     private final DaylightSaving daylightSaving;
+    private final boolean continuePeriods;
     private volatile boolean muted;
 
-    public Timers(boolean recorded, DaylightSaving daylightSaving) {
+    public Timers(boolean recorded, DaylightSaving daylightSaving, boolean continuePeriods) {
+        this.continuePeriods = continuePeriods;
         this.recorded = recorded;
         this.daylightSaving = daylightSaving;
     }
@@ -15,6 +17,11 @@ public final class Timers {
     /** The rule for the cron expressions of annotated jobs. */
     public DaylightSaving daylightSaving() {
         return daylightSaving;
+    }
+
+    /** Whether a fixed rate or delay continues from its last run even after all nodes have stopped. */
+    public boolean continuePeriods() {
+        return continuePeriods;
     }
 
     /** Whether the run records decide when a job runs. Otherwise Spring's timers call the methods themselves. */

@@ -61,7 +61,8 @@ class JobConfiguration {
                 stated == null
                         ? omniPaxosLeadership instanceof BeanLeadership
                         : stated && !(omniPaxosLeadership instanceof NeverLeader),
-                properties.adjustForDaylightSaving() ? DaylightSaving.METHOD : DaylightSaving.SPRING);
+                properties.adjustForDaylightSaving() ? DaylightSaving.METHOD : DaylightSaving.SPRING,
+                properties.continuePeriods());
     }
 
     /** Needs no other bean until the context starts, so that any bean can declare a job while it is created. */

@@ -342,6 +342,8 @@ public record OmniPaxosProperties(
      *     supplier must return within half of that time.
      * @param adjustForDaylightSaving Whether a cron job runs once at a time of day that daylight saving leaves out or repeats. If
      *     false, it runs never or twice, as in Spring. Keyed jobs are always adjusted.
+     * @param continuePeriods Whether a fixed rate or delay continues from its last run after all nodes have stopped. If false, it
+     *     then begins with its initial delay, as in Spring. Keyed jobs always continue.
      */
     public record Scheduling(
             @Nullable Boolean recordRuns,
@@ -349,7 +351,8 @@ public record OmniPaxosProperties(
             @Nullable Duration timeout,
             @DefaultValue("20000") int maxKeys,
             @DefaultValue("1m") Duration keyRemovalDelay,
-            @DefaultValue("true") boolean adjustForDaylightSaving) {
+            @DefaultValue("true") boolean adjustForDaylightSaving,
+            @DefaultValue("false") boolean continuePeriods) {
 
         /** Binds all properties. */
         @ConstructorBinding
@@ -362,7 +365,7 @@ public record OmniPaxosProperties(
                 @Nullable Duration timeout,
                 int maxKeys,
                 Duration keyRemovalDelay) {
-            this(recordRuns, gracePeriod, timeout, maxKeys, keyRemovalDelay, true);
+            this(recordRuns, gracePeriod, timeout, maxKeys, keyRemovalDelay, true, false);
         }
 
         /** Takes the properties of release 0.3.0, without a timeout. */

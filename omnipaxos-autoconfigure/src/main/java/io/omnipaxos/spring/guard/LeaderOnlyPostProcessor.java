@@ -144,7 +144,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
     }
 
     private static Timers ordinaryTimers() {
-        return new Timers(false, DaylightSaving.METHOD);
+        return new Timers(false, DaylightSaving.METHOD, false);
     }
 
     private static Leaderships noNames() {

@@ -1,5 +1,12 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
+import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
+import io.omnipaxos.internal.jobs.keys.KeyedLog;
+import io.omnipaxos.internal.jobs.keys.KeyedOptions;
+import io.omnipaxos.internal.jobs.launch.KeepAlive;
+import io.omnipaxos.internal.jobs.launch.KeyedCall;
+import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.timers.KeyedJobSettings;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
@@ -17,8 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -60,7 +65,7 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
         Assert.notNull(options, "The options of a keyed job must not be null");
         Assert.notNull(keys, "The key supplier of a keyed job must not be null");
         Assert.notNull(handler, "The handler of a keyed job must not be null");
-        Declared job = new Declared(name, options, keys, handler);
+        Declared job = new Declared(name, options.values(), keys, handler);
         Assert.isNull(
                 jobs.putIfAbsent(name, job),
                 () -> "The keyed job '" + name + "' is already declared. Declare it once, or choose another name");
@@ -76,13 +81,6 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
     @Override
     public Optional<KeyedJob> find(String name) {
         return Optional.ofNullable(jobs.get(name));
-    }
-
-    /** Returns the jobs that have joined {@link ScheduledJobs}, by name. */
-    Map<String, KeyedDeclaration> declarations() {
-        return jobs.values().stream()
-                .flatMap(job -> Stream.ofNullable(job.runner))
-                .collect(Collectors.toMap(KeyedJobRunner::name, KeyedJobRunner::declaration));
     }
 
     @Override
@@ -137,14 +135,14 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
     private final class Declared implements KeyedJob {
 
         private final String name;
-        private final KeyedJobOptions options;
+        private final KeyedOptions options;
         private final Supplier<? extends Collection<JobKey>> keys;
         private final Handler handler;
 
         private volatile @Nullable KeyedJobRunner runner;
-        private @Nullable KeyedWork work;
+        private @Nullable KeyedCall work;
 
-        Declared(String name, KeyedJobOptions options, Supplier<? extends Collection<JobKey>> keys, Handler handler) {
+        Declared(String name, KeyedOptions options, Supplier<? extends Collection<JobKey>> keys, Handler handler) {
             this.name = name;
             this.options = options;
             this.keys = keys;
@@ -173,30 +171,31 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
                         + " Leadership bean");
             }
             KeyedJobSettings shared = settings.get();
-            Duration timeout = Objects.requireNonNullElse(options.getTimeout(), shared.timeout());
+            Duration timeout = Objects.requireNonNullElse(options.timeout(), shared.timeout());
             Assert.state(
-                    !options.isWaitForUnfinished() || !timeout.isZero(),
+                    !options.waitForUnfinished() || !timeout.isZero(),
                     () -> "The keyed job '" + name
                             + "' has waitForUnfinished() but no timeout, so a crash would stop its keys"
                             + " forever. Add timeout(...) with the longest time that a run may take");
             Clock clock = Clock.systemUTC();
             KeyedLog log = new KeyedLog(name, clock);
-            KeyedCall call = new KeyedCall(context.getBeanFactory(), name, options, handler);
-            call.verify();
+
             ThreadFactory threads = new DaemonThreadFactory("keys-" + name);
-            work = new KeyedWork(name, call, log, clock);
-            return scheduledJobs.addKeyed(new KeyedDeclaration(
-                    name,
-                    options,
-                    timeout,
-                    shared.maxKeys(),
-                    shared.removalDelay(),
-                    context.getBean(Timers.class).areRecorded(),
-                    keys,
-                    work,
-                    log,
-                    clock,
-                    task -> threads.newThread(task).start()));
+            work = new KeyedCall(context.getBeanFactory(), name, options, handler, log);
+            return scheduledJobs
+                    .node()
+                    .addKeyed(new KeyedDeclaration(
+                            name,
+                            options,
+                            timeout,
+                            shared.maxKeys(),
+                            shared.removalDelay(),
+                            context.getBean(Timers.class).areRecorded(),
+                            () -> JobKey.listed(keys.get()),
+                            work,
+                            log,
+                            clock,
+                            task -> threads.newThread(task).start()));
         }
 
         synchronized CompletableFuture<Void> stop() {

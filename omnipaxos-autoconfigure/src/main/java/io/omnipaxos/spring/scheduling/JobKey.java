@@ -1,8 +1,13 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.jobs.keys.ListedKey;
+import io.omnipaxos.internal.jobs.keys.ListedKey.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,23 +23,10 @@ public final class JobKey {
     /** The maximum number of characters in a key. */
     public static final int MAX_LENGTH = 200;
 
-    enum Kind {
-        CRON,
-        FIXED_RATE,
-        FIXED_DELAY,
-        INSTANT
-    }
-
-    private final @Nullable String key;
-    private final Kind kind;
-    private final @Nullable Object value;
-    private final @Nullable String zone;
+    private final ListedKey listed;
 
     private JobKey(@Nullable String key, Kind kind, @Nullable Object value, @Nullable String zone) {
-        this.key = key;
-        this.kind = kind;
-        this.value = value;
-        this.zone = zone;
+        this.listed = new ListedKey(key == null ? "" : key, kind, value, zone);
     }
 
     /** Runs at the times of a Spring cron expression in a time zone. The expression {@code -} switches the key off. */
@@ -70,40 +62,33 @@ public final class JobKey {
 
     /** Returns the key, which is case-sensitive text. */
     public String key() {
-        return key == null ? "" : key;
+        return listed.key();
     }
 
-    Kind kind() {
-        return kind;
-    }
-
-    /** The expression, duration or instant. */
-    @Nullable
-    Object value() {
-        return value;
-    }
-
-    @Nullable
-    String zone() {
-        return zone;
+    /** A null element becomes a blank key, which is reported as invalid. */
+    static List<ListedKey> listed(@Nullable Collection<JobKey> keys) {
+        if (keys == null) {
+            throw new IllegalStateException("The key supplier returned null. Return an empty list for no keys");
+        }
+        return new ArrayList<>(keys)
+                .stream()
+                        .map(key -> key == null ? new ListedKey("", Kind.CRON, null, null) : key.listed)
+                        .toList();
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof JobKey that
-                && key().equals(that.key())
-                && kind == that.kind
-                && Objects.equals(value, that.value)
-                && Objects.equals(zone, that.zone);
+        return other instanceof JobKey that && listed.equals(that.listed);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(key(), kind, value, zone);
+        return listed.hashCode();
     }
 
     @Override
     public String toString() {
-        return key() + " (" + kind + " " + value + (zone == null ? "" : " " + zone) + ")";
+        return key() + " (" + listed.kind() + " " + listed.value() + (listed.zone() == null ? "" : " " + listed.zone())
+                + ")";
     }
 }

@@ -1,6 +1,11 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.jobs.NodeJobs;
+import io.omnipaxos.internal.jobs.launch.CallFollower;
+import io.omnipaxos.internal.jobs.launch.JobMethod;
+import io.omnipaxos.internal.jobs.launch.JobRegistrar;
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OmniPaxosStartupException;
@@ -14,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -22,6 +28,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.core.NamedThreadLocal;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
@@ -36,6 +43,8 @@ import org.springframework.util.StringValueResolver;
 public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPostProcessor {
 
     static final Pattern JOB_NAME = Pattern.compile("[\\p{L}\\p{N}._:$#-]{1,200}");
+
+    private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
     private final JobRegistrar registrar;
     private final LeaderOnlyRules rules = new LeaderOnlyRules();
@@ -152,8 +161,8 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         // A mock has no clock.
         Clock clock = Objects.requireNonNullElseGet(scheduler.getClock(), Clock::systemDefaultZone);
         BeanFactory beans = Objects.requireNonNull(beanFactory);
-        beans.getBeanProvider(ScheduledJobs.class)
-                .ifAvailable(jobs -> switches.forEach((options, off) -> {
+        Optional.ofNullable(NodeJobs.in(beans))
+                .ifPresent(jobs -> switches.forEach((options, off) -> {
                     jobs.setSwitchedOff(options, off, clock);
                     if (!options.leadership().isEmpty()) {
                         beans.getBeanProvider(Coordinator.class)
@@ -201,7 +210,8 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                     new DeclaredTimeouts((ConfigurableBeanFactory) Objects.requireNonNull(beanFactory))
                             .of(type, method),
                     annotation.waitForUnfinished(),
-                    JobScope.Annotated.INSTANCE);
+                    MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                            .isPresent(SCHEDULER_LOCK));
         }
         if (!declared.hasStatedName() && annotation.waitForUnfinished()) {
             throw fault(

@@ -1,10 +1,8 @@
 package io.omnipaxos.spring.scheduling;
 
-import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
-import io.omnipaxos.service.job.ScheduleRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -105,62 +103,6 @@ public record JobStatus(
                 running,
                 problem,
                 null);
-    }
-
-    /** @param schedules those that this node declares */
-    static JobStatus of(
-            String name,
-            @Nullable String leadership,
-            List<String> schedules,
-            boolean recorded,
-            JobRecord record,
-            List<RunRecord> runs,
-            long next,
-            long now) {
-        boolean hasNext = next < Schedule.NEVER && !record.paused();
-        Instant runningSince = runs.stream()
-                .filter(RunRecord::isRunning)
-                .map(run -> Instant.ofEpochMilli(run.claim().startedAt()))
-                .findFirst()
-                .orElse(null);
-        List<String> recordedSchedules = record.schedules().stream()
-                .map(ScheduleRecord::key)
-                .filter(key -> !key.isEmpty() && !DaylightSaving.isMarker(key))
-                .toList();
-        return new JobStatus(
-                name,
-                leadership,
-                schedules.isEmpty() ? recordedSchedules : schedules,
-                !schedules.isEmpty(),
-                schedules.isEmpty() ? !recordedSchedules.isEmpty() : recorded,
-                record.paused(),
-                record.runRequested(),
-                List.copyOf(runs),
-                record.totals(),
-                hasNext ? Instant.ofEpochMilli(next) : null,
-                runningSince,
-                Duration.ZERO,
-                Duration.ofMillis(runningSince == null ? 0 : Math.max(0, now - runningSince.toEpochMilli())));
-    }
-
-    /** Adds the verdict of a node that declares the job. */
-    JobStatus with(Duration delay, @Nullable JobProblem cause, @Nullable JobWait wait) {
-        return new JobStatus(
-                name,
-                leadership,
-                schedules,
-                declared,
-                recorded,
-                paused,
-                runRequested,
-                runs,
-                totals,
-                nextRun,
-                runningSince,
-                delay,
-                running,
-                cause,
-                wait);
     }
 
     /** The latest run that has ended. */

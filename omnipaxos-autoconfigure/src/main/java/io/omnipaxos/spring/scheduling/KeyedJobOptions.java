@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.jobs.keys.KeyedOptions;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +72,8 @@ public final class KeyedJobOptions {
      * Starts an interrupted run again, at most twice. The handler must be idempotent, or the job {@link
      * #transactional()}.
      *
-     * <p>Without this option, a crash during a burst also loses the runs that were claimed ahead, at most two for each
-     * thread. With it, up to 128 are claimed ahead, which is faster.
+     * <p>In a burst, up to 128 runs are then claimed ahead of their threads, which is faster. Without this option, a run is
+     * claimed only when its thread is free.
      */
     public KeyedJobOptions rerunInterrupted() {
         KeyedJobOptions copy = copy();
@@ -126,42 +127,17 @@ public final class KeyedJobOptions {
         return copy;
     }
 
-    int getConcurrency() {
-        return concurrency;
-    }
-
-    Duration getRefreshInterval() {
-        return refreshInterval;
-    }
-
-    @Nullable
-    Duration getTimeout() {
-        return timeout;
-    }
-
-    boolean isCatchUp() {
-        return catchUp;
-    }
-
-    boolean isRerunInterrupted() {
-        return rerunInterrupted;
-    }
-
-    boolean isWaitForUnfinished() {
-        return waitForUnfinished;
-    }
-
-    boolean isFenced() {
-        return fenced;
-    }
-
-    boolean isTransactional() {
-        return transactional;
-    }
-
-    @Nullable
-    BiConsumer<String, Runnable> getAround() {
-        return around;
+    KeyedOptions values() {
+        return new KeyedOptions(
+                concurrency,
+                refreshInterval,
+                timeout,
+                catchUp,
+                rerunInterrupted,
+                waitForUnfinished,
+                fenced,
+                transactional,
+                around);
     }
 
     private KeyedJobOptions copy() {

@@ -1,9 +1,15 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.keys.DynamicNames;
+import io.omnipaxos.internal.jobs.JobInterventions;
+import io.omnipaxos.internal.jobs.NodeJobs;
+import io.omnipaxos.internal.jobs.report.JobEventPublisher;
+import io.omnipaxos.internal.jobs.report.KeyReport;
+import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobThread;
+import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -13,21 +19,14 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -41,24 +40,11 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
-    private static final Duration TICK = Duration.ofMillis(100);
-
-    /** For how long the record of a job that no leader declares is kept. */
-    private static final Duration RETENTION = Duration.ofDays(30);
-
-    private static final int TICKS_PER_CLEANUP = 600;
-
+    private final NodeJobs jobs;
     private final JobEnvironment environment;
-    private final LeadershipResolver leaderships;
-    private final @Nullable ScheduledThreadPoolExecutor ticker;
-    private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
-    private final List<Consumer<String>> listeners = new ArrayList<>();
-    private final JobTicker jobTicker;
-    private final KeyedJobRegistry keyed;
     private final Set<String> requestedInTransaction = ConcurrentHashMap.newKeySet();
-    private volatile Clock clock = Clock.systemUTC();
+
     private volatile @Nullable JobEventPublisher publisher;
-    private long ticks;
 
     /** The job events that the meters count, each on the node where it occurs. */
     public enum Event {
@@ -104,73 +90,57 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
             Duration gracePeriod,
             NodeDirectory directory,
             LongPredicate inContact) {
-        this.ticker = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("jobs"));
-        ticker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("jobs"));
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.environment = new JobEnvironment(
-                log, records, calls, ticker, new CompletableFuture<>(), TICK, gracePeriod, directory, inContact);
-        this.jobTicker = new JobTicker(environment, () -> leaderships);
-        this.keyed = new KeyedJobRegistry(environment);
-        this.leaderships = new LeadershipResolver(() -> leadership, () -> leaderships);
+                log,
+                records,
+                calls,
+                JobThread.of(thread),
+                new CompletableFuture<>(),
+                NodeJobs.TICK,
+                gracePeriod,
+                directory,
+                inContact);
+        this.jobs = new NodeJobs(environment, leadership, leaderships, thread);
     }
 
-    /** For tests, which call {@link #tick} themselves. */
+    /** For tests, which call {@link NodeJobs#tick} themselves. */
     ScheduledJobs(JobEnvironment environment, Leadership leadership, Leaderships leaderships) {
-        this.ticker = null;
         this.environment = environment;
-        this.jobTicker = new JobTicker(environment, () -> leaderships);
-        this.keyed = new KeyedJobRegistry(environment);
-        this.leaderships = new LeadershipResolver(() -> leadership, () -> leaderships);
+        this.jobs = new NodeJobs(environment, leadership, leaderships, null);
+    }
+
+    /** Not API. */
+    public NodeJobs node() {
+        return jobs;
     }
 
     @Override
     public void setApplicationEventPublisher(ApplicationEventPublisher applicationEventPublisher) {
         JobEventPublisher created = new JobEventPublisher(applicationEventPublisher);
         publisher = created;
-        events().sendTo(created::publish);
+        environment.events().sendTo(created::publish);
     }
 
     /** The jobs that this node declares and those that have a record, by name. A keyed job is one entry for all its keys. */
     public List<JobStatus> all() {
-        Set<String> names = new TreeSet<>(jobs.keySet());
-        names.addAll(keyed.names());
-        environment.records().records().keySet().stream()
-                .filter(name -> !keyed.isKey(name))
-                .forEach(names::add);
-        return names.stream().map(this::find).flatMap(Optional::stream).toList();
+        return jobs.names().stream().map(this::find).flatMap(Optional::stream).toList();
     }
 
     /** The job of this name, or the key with the name {@code job/key}, as far as this node has applied the log. */
     public Optional<JobStatus> find(String name) {
-        Job job = jobs.get(name);
-        if (job != null && job.isScheduled()) {
-            return Optional.of(job.status());
-        }
-        String key = KeyNames.keyOf(name);
-        Optional<KeyReport> report = keyedJob(KeyNames.jobOf(name));
-        if (report.isPresent()) {
-            return key == null
-                    ? Optional.of(report.get().sum().status())
-                    : report.get().find(key);
-        }
-        JobRecord record = environment.records().record(name);
-        return record.isEmpty()
-                ? Optional.empty()
-                : Optional.of(JobStatus.of(
-                        name, null, List.of(), false, record, record.runs(), Schedule.NEVER, clock.millis()));
+        return jobs.find(name);
     }
 
     /** The keys of a keyed job that this node lists or that have a record, sorted. Empty for any other name. */
     public List<String> keys(String job) {
-        return keyedJob(job).map(KeyReport::keys).orElse(List.of());
+        return jobs.keyedJob(job).map(KeyReport::keys).orElse(List.of());
     }
 
     /** Counts the keys of a keyed job. With many keys, the result can be a second old. Empty for any other name. */
     public Optional<KeySummary> keySummary(String job) {
-        return keyedJob(job).map(report -> report.sum().summary());
-    }
-
-    private Optional<KeyReport> keyedJob(String name) {
-        return jobs.containsKey(name) ? Optional.empty() : keyed.report(name, clock);
+        return jobs.keyedJob(job).map(report -> report.sum().summary());
     }
 
     /** The replicated record of a job, which also has its missed and skipped times; {@link JobRecord#EMPTY} if it has none. */
@@ -192,8 +162,8 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         CurrentTransaction.beforeCommit(() -> warnOfRequestInTransaction(name));
         return operate(
                 name,
-                new JobCommand.RequestRun(clock.millis()),
-                keyedJob(name).isPresent() ? "asked to list its keys" : "asked to run");
+                new JobCommand.RequestRun(jobs.clock().millis()),
+                jobs.keyedJob(name).isPresent() ? "asked to list its keys" : "asked to run");
     }
 
     private void warnOfRequestInTransaction(String name) {
@@ -211,7 +181,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      * @return as {@link #requestRun}
      */
     public CompletableFuture<Void> pause(String name) {
-        return operate(name, new JobCommand.Pause(true, clock.millis()), "paused");
+        return operate(name, new JobCommand.Pause(true, jobs.clock().millis()), "paused");
     }
 
     /**
@@ -220,7 +190,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      * @return as {@link #requestRun}
      */
     public CompletableFuture<Void> resume(String name) {
-        return operate(name, new JobCommand.Pause(false, clock.millis()), "resumed");
+        return operate(name, new JobCommand.Pause(false, jobs.clock().millis()), "resumed");
     }
 
     /**
@@ -254,7 +224,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      * the next run is not stopped instead of one that has ended meanwhile.
      */
     public CompletableFuture<Void> cancel(String name, Instant startedBy) {
-        Job own = own(name);
+        Job own = jobs.own(name);
         return find(name).isEmpty()
                 ? unknownJob()
                 : new JobInterventions(environment)
@@ -289,128 +259,17 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
 
     /** Returns how often an event has occurred for a job on this node. */
     public long count(String name, Event event) {
-        Job job = own(name);
-        return job == null ? keyed.count(name, event) : job.journal().count(event);
-    }
-
-    private @Nullable Job own(String name) {
-        Job job = jobs.get(name);
-        return job == null ? keyed.job(name) : job;
+        return jobs.count(name, event);
     }
 
     /** Calls the listener with the name of each job that this node declares, now and later. */
-    public synchronized void onDeclared(Consumer<String> listener) {
-        listeners.add(listener);
-        jobs.keySet().forEach(listener);
-        keyed.names().forEach(listener);
-    }
-
-    /** A job outlives its bean, so that a replacement of the bean cannot overlook an unfinished run. */
-    synchronized JobTimer add(JobOptions options, JobTask task) {
-        return declare(options, task.clock()).add(task);
-    }
-
-    /** @throws IllegalArgumentException if an annotated job has the name */
-    synchronized KeyedJobRunner addKeyed(KeyedDeclaration declaration) {
-        if (jobs.containsKey(declaration.name())) {
-            throw clash(declaration.name());
-        }
-        KeyedJobRunner runner = new KeyedJobRunner(
-                declaration,
-                environment,
-                DynamicNames.of(leaderships.named().get()),
-                jobTicker,
-                (options, leadership) -> create(options, leadership, declaration.clock()));
-        beginTicking(declaration.clock());
-        keyed.add(runner);
-        listeners.forEach(listener -> listener.accept(declaration.name()));
-        return runner;
-    }
-
-    private static IllegalArgumentException clash(String name) {
-        return new IllegalArgumentException("The job name '" + name
-                + "' is used by a keyed job and by a scheduled method. Give one of them another name");
-    }
-
-    /** States whether a job has a cron expression that is {@code -} on this node. */
-    synchronized void setSwitchedOff(JobOptions options, boolean switchedOff, Clock jobClock) {
-        if (switchedOff || jobs.containsKey(options.name())) {
-            declare(options, jobClock).setSwitchedOff(switchedOff);
-        }
-    }
-
-    /** Registers what to do if the holder of a job's name leaves the job out. */
-    void onNameNeeded(String name, Runnable request) {
-        Job job = jobs.get(name);
-        if (job != null) {
-            job.onNameNeeded(request);
-        }
-    }
-
-    /** The first annotated job decides which clock applies. */
-    private void beginTicking(Clock jobClock) {
-        if (jobs.isEmpty()) {
-            clock = jobClock;
-            if (ticker != null && keyed.names().isEmpty()) {
-                Future<?> unused = ticker.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
-            }
-        }
-    }
-
-    private Job declare(JobOptions options, Clock jobClock) {
-        if (keyed.names().contains(options.name())) {
-            throw clash(options.name());
-        }
-        beginTicking(jobClock);
-        Job job = jobs.get(options.name());
-        if (job == null) {
-            job = create(options, leaderships.get(options.leadership()), jobClock);
-            jobs.put(options.name(), job);
-            jobTicker.add(job);
-            listeners.forEach(listener -> listener.accept(options.name()));
-        }
-        return job;
-    }
-
-    private Job create(JobOptions options, Leadership leadership, Clock jobClock) {
-        return new Job(
-                options,
-                leadership,
-                new LiveTokens(leaderships, environment.records()),
-                jobTicker,
-                jobClock,
-                environment);
-    }
-
-    JobEvents events() {
-        return environment.events();
-    }
-
-    void tick() {
-        keyed.tick();
-        jobTicker.tick(clock);
-        if (++ticks % TICKS_PER_CLEANUP == 0) {
-            environment.execute(this::removeExpiredRecords);
-        }
-    }
-
-    private void removeExpiredRecords() {
-        if (!leaderships.cluster().get().isLeader()) {
-            return;
-        }
-        environment.records().records().forEach((name, record) -> {
-            if (!jobs.containsKey(name)
-                    && clock.millis() - keyed.lastSeen(name, record, clock.millis()) > RETENTION.toMillis()) {
-                CompletableFuture<Boolean> unused = environment.append(name, new JobCommand.Remove(record.lastSeen()));
-            }
-        });
+    public void onDeclared(Consumer<String> listener) {
+        jobs.onDeclared(listener);
     }
 
     @Override
     public void close() {
-        if (ticker != null) {
-            ticker.shutdown();
-        }
+        jobs.close();
         JobEventPublisher events = publisher;
         if (events != null) {
             events.close();

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.jobs.runtime.Run;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.jobs.engine.JobTimeouts;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;

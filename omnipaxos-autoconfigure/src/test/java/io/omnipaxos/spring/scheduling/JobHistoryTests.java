@@ -155,7 +155,7 @@ class JobHistoryTests {
         cluster.pass("1H");
         Turn run = cluster.record().runs().get(0).id();
 
-        leader.jobs
+        leader.environment
                 .events()
                 .accepted(JOB, new JobCommand.Finish(run, Outcome.FAILED, 9, "again", false), cluster.record());
 
@@ -190,7 +190,7 @@ class JobHistoryTests {
     }
 
     private SimulatedNode listen(SimulatedNode node) {
-        node.jobs.events().sendTo(events::add);
+        node.environment.events().sendTo(events::add);
         return node;
     }
 

@@ -105,7 +105,7 @@ class JobMoveSimulationTests {
         cluster.pass("29s");
         updated.faults = () -> Fault.LATE;
         cluster.assignName(updated);
-        updated.jobs.tick();
+        updated.jobs.node().tick();
         updated.faults = () -> Fault.NONE;
         cluster.now = cluster.now.plusSeconds(1);
 

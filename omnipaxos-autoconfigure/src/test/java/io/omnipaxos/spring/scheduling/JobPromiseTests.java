@@ -3,6 +3,7 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.spring.docs.Promtool;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;

@@ -3,6 +3,9 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.jobs.engine.CronTimes;
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.internal.jobs.runtime.SpringTimes;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
@@ -116,7 +119,7 @@ class JobSafetyTests {
         cluster.assignName(holder);
         cluster.elect(leader);
         leader.faults = () -> Fault.LOST;
-        IntStream.range(0, lostWrites).forEach(write -> leader.jobs.tick());
+        IntStream.range(0, lostWrites).forEach(write -> leader.jobs.node().tick());
         List<SimulatedNode> both = List.of(holder, leader);
         for (SimulatedNode node : both) {
             node.work = () -> {
@@ -126,7 +129,7 @@ class JobSafetyTests {
                 node.frozen = false;
             };
             node.faults = () -> Fault.STALLED;
-            node.jobs.tick();
+            node.jobs.node().tick();
             node.faults = () -> Fault.NONE;
         }
         both.forEach(SimulatedNode::commitStalled);
@@ -250,7 +253,7 @@ class JobSafetyTests {
                     .forEach(run -> started.add(run.claim().scheduledAt()));
             long end = cluster.now.toEpochMilli() - 20_000;
             for (String expression : hasFullHistory && isStable ? expressions : List.<String>of()) {
-                CronTimes times = new CronTimes(expression, ZoneOffset.UTC, DaylightSaving.METHOD);
+                CronTimes times = new CronTimes(expression, ZoneOffset.UTC, DaylightSaving.METHOD, SpringTimes.PARSER);
                 for (long next = times.after(begin + 1000); next < end; next = times.after(next)) {
                     long time = next;
                     boolean isKnown = started.contains(time) || passed.stream().anyMatch(range -> range.spans(time));

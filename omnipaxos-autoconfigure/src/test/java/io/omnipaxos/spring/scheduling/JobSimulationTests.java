@@ -3,6 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.internal.jobs.runtime.JobTicker;
 import io.omnipaxos.internal.timers.CronRule;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord.Totals;
@@ -313,7 +315,57 @@ class JobSimulationTests {
         assertThat(cluster.times()).containsExactly("00:01:00", "00:02:00");
     }
 
+    /** Nodes without the job run the method under ShedLock, as in the first release of a migration. */
+    @ParameterizedTest
+    @CsvSource({"true, 00:03:00", "false, 00:02:00 00:03:00"})
+    void aTimeThatAnotherLockMayHaveRunIsNotRunLate(boolean lockedElsewhere, String expected) {
+        JobOptions options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, lockedElsewhere);
+        first = cluster.node();
+        first.options = options;
+        cluster.elect(first.cron(MINUTELY));
+        cluster.pass("40s");
+        cluster.crash(first);
+        cluster.elect(cluster.node());
+        second = cluster.node();
+        second.options = options;
+        second.cron(MINUTELY);
+        cluster.pass("1m");
+
+        cluster.elect(second);
+        cluster.pass("1m");
+
+        assertThat(String.join(" ", cluster.times())).isEqualTo("00:01:00 " + expected);
+        assertThat(cluster.record().totals().missed()).isZero();
+    }
+
+    @Test
+    void aJobWithAnotherLockStillRunsTheTimeOfAFailover() {
+        start(node -> {
+            node.options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, true);
+            return node.cron(MINUTELY);
+        });
+
+        failOver("40s");
+        cluster.pass("5s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00");
+    }
+
     // Periods
+
+    @Test
+    void aPeriodCanContinueAfterAColdStart() {
+        start(node -> node.fixedRate(HOUR, Duration.ZERO));
+        cluster.crash(first);
+        cluster.crash(second);
+        SimulatedNode restarted = cluster.node();
+        restarted.restartsPeriods = false;
+
+        cluster.elect(restarted.fixedRate(HOUR, Duration.ZERO));
+        cluster.pass("61m");
+
+        assertThat(cluster.starts()).containsExactly("00:00:31", "01:00:31");
+    }
 
     @Test
     void aNewLeaderDoesNotRunAFixedRateEarly() {
@@ -480,7 +532,7 @@ class JobSimulationTests {
         int jobs = 2 * JobTicker.CLAIM_AHEAD_THRESHOLD;
         start(node -> {
             IntStream.range(0, jobs)
-                    .forEach(job -> node.options("job" + job, false, false).cron("0 1 0 * * *"));
+                    .forEach(job -> node.options("job" + job, false, true).cron("0 1 0 * * *"));
             return node;
         });
         List<Long> claimed = new ArrayList<>();
@@ -494,8 +546,9 @@ class JobSimulationTests {
         cluster.pass("1m");
 
         assertThat(claimed).containsExactly((long) jobs, 1L);
-        assertThat(cluster.started).hasSize(jobs);
-        assertThat(totalStarted()).isEqualTo(jobs);
+        // The run that was in progress is repeated.
+        assertThat(cluster.started).hasSize(jobs + 1);
+        assertThat(totalStarted()).isEqualTo(jobs + 1);
     }
 
     private long totalStarted() {

@@ -183,8 +183,8 @@ class JobTimingTests {
         cluster.pass("1s");
         cluster.elect(cluster.node().switchedOff());
         cluster.pass("2h30m");
-        // The first node still has the expression, and learns from the history of level 3 that its leader does not.
-        assertThat(first.jobs.find(JOB).orElseThrow().overdue().isZero()).isEqualTo(level == 2);
+        // The first node still has the expression, and learns from the record that its leader does not.
+        assertThat(first.jobs.find(JOB).orElseThrow().overdue()).isPositive();
 
         cluster.elect(first);
         cluster.pass("30m");
@@ -283,7 +283,7 @@ class JobTimingTests {
     void aNodeAsksForTheNameIfItsHolderLeavesOutAJob(String holder, int expected) {
         AtomicInteger requests = new AtomicInteger();
         first = cluster.node().named().cron(HOURLY);
-        first.jobs.onNameNeeded(JOB, requests::incrementAndGet);
+        first.jobs.node().onNameNeeded(JOB, requests::incrementAndGet);
         cluster.assignName(first);
         cluster.pass("1s");
         second = cluster.node().named();

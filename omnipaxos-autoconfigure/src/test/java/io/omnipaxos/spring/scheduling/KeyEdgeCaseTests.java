@@ -3,12 +3,14 @@ package io.omnipaxos.spring.scheduling;
 import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Started;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,7 +30,7 @@ class KeyEdgeCaseTests {
     private final KeyedCluster keys = new KeyedCluster(Duration.ofMillis(500));
 
     @ParameterizedTest
-    @CsvSource({"false, 5", "true, 127"})
+    @CsvSource({"false, 0", "true, 127"})
     void aCrashInABurstLosesFewRunsThatHaveNotBegun(boolean reruns, long unstartedAtMost) {
         keys.options = keys.options.concurrency(3);
         keys.options = reruns ? keys.options.rerunInterrupted() : keys.options;
@@ -50,6 +52,26 @@ class KeyEdgeCaseTests {
     }
 
     @Test
+    void aKeyThatWaitsInABatchWritesNothingAndHasNoProblem() {
+        int tenants = 100;
+        keys.options = keys.options.concurrency(1);
+        IntStream.range(0, tenants).forEach(i -> keys.put(JobKey.cron("k" + i, "5 0 0 * * *", UTC)));
+        Node node = keys.node();
+        keys.pass("4s");
+        keys.cluster.appends = 0;
+        List<JobProblem> problems = new ArrayList<>();
+        node.work = key -> {
+            keys.pass("2s");
+            problems.add(node.jobs.find(JOB).orElseThrow().problem());
+        };
+
+        keys.pass("6m");
+
+        assertThat(problems).hasSize(tenants).containsOnlyNulls();
+        assertThat(keys.cluster.appends).isEqualTo(2L * tenants);
+    }
+
+    @Test
     void aStalledLogGetsNoFurtherClaims() {
         keys.options = keys.options.concurrency(3);
         IntStream.range(0, 200).forEach(i -> keys.put(JobKey.at("k" + i, at("00:05"))));
@@ -63,7 +85,7 @@ class KeyEdgeCaseTests {
 
         keys.pass("5s");
 
-        assertThat(claims[0]).isEqualTo(6);
+        assertThat(claims[0]).isEqualTo(3);
     }
 
     private long claimed() {
@@ -127,7 +149,7 @@ class KeyEdgeCaseTests {
         keys.pass("6s");
 
         node.jobs.pause(JOB).join();
-        node.runner.group().job("a").tickSoon();
+        node.runner.group().job("a").submit(new Input.Tick());
         node.jobs.resume(JOB).join();
         node.frozen = false;
         keys.pass("2s");
@@ -141,9 +163,16 @@ class KeyEdgeCaseTests {
         Node node = keys.node();
         keys.pass("5s");
 
-        JobSleep.Plan plan = node.runner.group().job("a").tick();
+        node.process.leadershipChecks = 0;
+        keys.pass("50s");
+        long withKey = node.process.leadershipChecks;
+        keys.table.clear();
+        keys.pass("5m");
+        node.process.leadershipChecks = 0;
 
-        assertThat(plan.until()).isEqualTo(keys.cluster.now.toEpochMilli() + JobSleep.SWEEP_MILLIS);
+        keys.pass("50s");
+
+        assertThat(withKey).isEqualTo(node.process.leadershipChecks);
     }
 
     @Test
@@ -213,7 +242,11 @@ class KeyEdgeCaseTests {
         Node node = keys.node();
         node.supplier = () -> Stream.concat(
                         keys.table.values().stream(),
-                        all.stream().filter(key -> ((Instant) key.value()).isAfter(keys.cluster.now)))
+                        all.stream()
+                                .filter(key -> ((Instant) JobKey.listed(List.of(key))
+                                                .get(0)
+                                                .value())
+                                        .isAfter(keys.cluster.now)))
                 .toList();
         node.work = key -> keys.pass("10s");
         keys.pass("3s");

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.jobs.keys.KeyLimit;
 import org.junit.jupiter.api.Test;
 
 class KeyLimitTests {

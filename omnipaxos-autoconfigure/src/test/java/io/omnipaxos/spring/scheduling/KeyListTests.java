@@ -4,6 +4,9 @@ import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.omnipaxos.internal.jobs.engine.CronTimes;
+import io.omnipaxos.internal.jobs.keys.KeyList;
+import io.omnipaxos.internal.jobs.runtime.SpringTimes;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +27,7 @@ class KeyListTests {
     private static final JobKey GOOD = JobKey.cron("good", DAILY, UTC);
 
     private static KeyList list(JobKey... keys) {
-        return KeyList.NONE.next(Arrays.asList(keys), NOW);
+        return KeyList.NONE.next(JobKey.listed(Arrays.asList(keys)), NOW);
     }
 
     static Stream<Arguments> invalidKeys() {
@@ -58,7 +61,8 @@ class KeyListTests {
         assertThat(list.invalid().values())
                 .singleElement()
                 .satisfies(invalid -> assertThat(invalid.error()).contains(error));
-        assertThat(list.next(Arrays.asList(GOOD, key), NOW + 1).invalid()).isEqualTo(list.invalid());
+        assertThat(list.next(JobKey.listed(Arrays.asList(GOOD, key)), NOW + 1).invalid())
+                .isEqualTo(list.invalid());
     }
 
     @Test
@@ -97,7 +101,7 @@ class KeyListTests {
 
             assertThat(list.valid().size() + list.invalid().size()).isOne();
             for (KeyList.Valid key : list.valid().values()) {
-                assertThat(CronTimes.ofKey(key.schedule(), DaylightSaving.KEY))
+                assertThat(CronTimes.ofKey(key.schedule(), DaylightSaving.KEY, SpringTimes.PARSER))
                         .as(expression)
                         .isNotNull();
                 valid++;

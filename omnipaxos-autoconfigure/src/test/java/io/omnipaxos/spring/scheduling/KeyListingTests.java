@@ -3,6 +3,9 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.jobs.keys.KeyListing;
+import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
+import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,12 +33,14 @@ class KeyListingTests {
         KeyListing listing = new KeyListing(
                 new KeyedDeclaration(
                         "export",
-                        KeyedJobOptions.defaults().refreshInterval(Duration.ofSeconds(5)),
+                        KeyedJobOptions.defaults()
+                                .refreshInterval(Duration.ofSeconds(5))
+                                .values(),
                         Duration.ZERO,
                         10,
                         Duration.ofMinutes(1),
                         true,
-                        supplier,
+                        () -> JobKey.listed(supplier.get()),
                         null,
                         new KeyedLog("export", clock),
                         clock,
@@ -67,13 +72,13 @@ class KeyListingTests {
         CompletableFuture<Void> refused = listing.request();
         listing.tick(now);
         assertThat(refused).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("3 calls");
-        assertThat(listing.problem().message()).contains("3 calls of the key supplier hang");
+        assertThat(listing.failure().detail()).contains("3 calls of the key supplier hang");
 
         released.release(1000);
         long later = now + 40_000;
         await().pollInterval(Duration.ofMillis(10)).until(() -> {
             listing.tick(later);
-            return listing.problem() == null;
+            return listing.failure() == null;
         });
         assertThat(applied).containsOnly(later);
     }
@@ -98,7 +103,7 @@ class KeyListingTests {
         assertThat(inProgress).isCompletedExceptionally();
         assertThat(waiting).isCompletedExceptionally();
         assertThat(listing.request()).isCompleted();
-        assertThat(listing.problem()).isNull();
+        assertThat(listing.failure()).isNull();
         assertThat(applied).isEmpty();
     }
 }

@@ -5,6 +5,13 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
+import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
+import io.omnipaxos.internal.jobs.keys.KeyedLog;
+import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobWork;
+import io.omnipaxos.internal.jobs.runtime.Launcher;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.token.TokenRenewal;
@@ -37,9 +44,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import org.springframework.scheduling.TaskScheduler;
-import org.springframework.scheduling.Trigger;
-import org.springframework.scheduling.support.SimpleTriggerContext;
 import org.springframework.util.ReflectionUtils;
 
 /** A {@link SimulatedCluster} whose nodes have the keyed job {@code export}, and which assigns internal names to their candidates. */
@@ -144,7 +148,7 @@ final class KeyedCluster {
     }
 
     /** One process. Its log, with its faults, and its clock are those of a {@link SimulatedNode}. */
-    final class Node implements KeyedDeclaration.Work {
+    final class Node implements KeyedDeclaration.Work, Launcher {
 
         final SimulatedNode process;
         final ScheduledJobs jobs;
@@ -160,7 +164,7 @@ final class KeyedCluster {
         boolean runsBackground = true;
 
         private final Clock clock;
-        private final TaskScheduler scheduler;
+
         private final List<Consumer<String>> watchers = new ArrayList<>();
         private final Queue<Runnable> background = new ArrayDeque<>();
         private final Queue<Runnable> pool = new ArrayDeque<>();
@@ -174,46 +178,35 @@ final class KeyedCluster {
             // Its own jobs take no steps.
             process.frozen = true;
             this.clock = process.clock();
-            this.jobs = new ScheduledJobs(
-                    new JobEnvironment(
-                            process.log,
-                            cluster.records,
-                            new LeaderOnlyCalls(),
-                            Runnable::run,
-                            CompletableFuture.completedFuture(true),
-                            cluster.tick,
-                            cluster.gracePeriod,
-                            new NodeDirectory(process.pid, "node", "", 0),
-                            pid -> false),
-                    process,
-                    stub(Leaderships.class, this::names, DynamicNames.class));
-            jobs.events().sendTo(events::add);
-            this.scheduler = stub(TaskScheduler.class, (method, arguments) -> {
-                pool.add(() -> {
-                    try {
-                        ((Runnable) arguments[0]).run();
-                    } finally {
-                        Instant now = clock.instant();
-                        ((Trigger) arguments[1]).nextExecution(new SimpleTriggerContext(now, now, now));
-                    }
-                });
-                return null;
-            });
-            this.runner = jobs.addKeyed(new KeyedDeclaration(
-                    JOB,
-                    options,
-                    Objects.requireNonNullElse(options.getTimeout(), Duration.ZERO),
-                    maxKeys,
-                    Duration.ofMinutes(1),
-                    true,
-                    () -> {
-                        listings++;
-                        return supplier.get();
-                    },
-                    this,
-                    new KeyedLog(JOB, clock),
-                    clock,
-                    background::add));
+            JobEnvironment environment = new JobEnvironment(
+                    process.log,
+                    cluster.records,
+                    new LeaderOnlyCalls(),
+                    new SimulatedThread(cluster),
+                    CompletableFuture.completedFuture(true),
+                    cluster.tick,
+                    cluster.gracePeriod,
+                    new NodeDirectory(process.pid, "node", "", 0),
+                    pid -> false);
+            this.jobs =
+                    new ScheduledJobs(environment, process, stub(Leaderships.class, this::names, DynamicNames.class));
+            environment.events().sendTo(events::add);
+            this.runner = jobs.node()
+                    .addKeyed(new KeyedDeclaration(
+                            JOB,
+                            options.values(),
+                            Objects.requireNonNullElse(options.values().timeout(), Duration.ZERO),
+                            maxKeys,
+                            Duration.ofMinutes(1),
+                            true,
+                            () -> {
+                                listings++;
+                                return JobKey.listed(supplier.get());
+                            },
+                            this,
+                            new KeyedLog(JOB, clock),
+                            clock,
+                            background::add));
             if (ready) {
                 runner.start();
             }
@@ -254,27 +247,46 @@ final class KeyedCluster {
         }
 
         @Override
-        public JobTask task(String key, Schedule schedule, Leadership leadership) {
+        public JobWork of(String key, Schedule schedule, Leadership leadership) {
             Runnable handler = () -> {
                 started.add(new Started(
                         key, ScheduledRun.current().orElseThrow().scheduledTime(), cluster.now, process.pid));
                 SimulatedNode.asMethod(() -> work.accept(key));
             };
-            return new JobTask(
-                    schedule,
-                    ReflectionUtils.findMethod(Runnable.class, "run"),
-                    handler,
-                    false,
-                    scheduler,
-                    new SchedulerThreads(scheduler),
-                    clock,
-                    false,
-                    false);
+            return JobWork.of(ReflectionUtils.findMethod(Runnable.class, "run"), handler, false);
+        }
+
+        @Override
+        public Launcher launcher() {
+            return this;
+        }
+
+        @Override
+        public Launch launch(Runnable call, Runnable onReturn) {
+            FutureTask<Void> task = new FutureTask<>(call, null);
+            pool.add(() -> {
+                task.run();
+                onReturn.run();
+            });
+            return millis -> task.isDone() ? State.OVER : State.HOLDS_THREAD;
         }
 
         @Override
         public int concurrency() {
-            return options.getConcurrency();
+            return options.values().concurrency();
+        }
+
+        @Override
+        public void addSpares(int count) {}
+
+        @Override
+        public boolean rejects() {
+            return false;
+        }
+
+        @Override
+        public Object pool() {
+            return pool;
         }
 
         @Override
@@ -338,15 +350,15 @@ final class KeyedCluster {
             if (frozen) {
                 return;
             }
-            jobs.tick();
+            jobs.node().tick();
             process.commitLate();
             while (runsBackground && !background.isEmpty()) {
                 background.remove().run();
             }
             // A run that takes time holds its thread while the steps within it use the others.
-            while (busyThreads < options.getConcurrency() && !frozen && !pool.isEmpty()) {
+            while (busyThreads < options.values().concurrency() && !frozen && !pool.isEmpty()) {
                 busyThreads++;
-                new FutureTask<>(pool.remove(), null).run();
+                pool.remove().run();
                 busyThreads--;
             }
         }
@@ -367,7 +379,10 @@ final class KeyedCluster {
                 case "leader" ->
                     Optional.ofNullable(holders.get(name))
                             .map(holder -> new Leader(holder.node.process.pid, holder.ballot));
-                case "isLeader" -> admissions.usableLease() != null;
+                case "isLeader" -> {
+                    node.process.leadershipChecks++;
+                    yield admissions.usableLease() != null;
+                }
                 case "holdsLease" -> holds((long) arguments[0]);
                 case "leaseState" ->
                     holds((long) arguments[0])

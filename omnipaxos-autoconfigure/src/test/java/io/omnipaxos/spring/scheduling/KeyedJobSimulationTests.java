@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
@@ -182,7 +183,9 @@ class KeyedJobSimulationTests {
         assertThat(node.declared).containsOnlyKeys("omnipaxos.job:" + JOB);
         assertThat(node.jobs.keys(JOB)).isEmpty();
         assertThat(node.jobs.find(JOB + "/a")).isEmpty();
-        assertThat(node.jobs.events()).extracting("lastResults").hasToString("{}");
+        assertThat(node.jobs.node())
+                .extracting("environment.events.lastResults")
+                .hasToString("{}");
         assertThat(node.jobs.count(JOB, Event.SUCCEEDED)).isOne();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.jobs.launch.PoolLauncher;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosJdbcAutoConfiguration;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -33,7 +35,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -179,8 +180,8 @@ class KeyedJobsTests {
 
     @Test
     void thePoolLimitsItsSpareThreadsAndReturnsToItsSize() {
-        KeyedWork.Pool pool = new KeyedWork.Pool("export", 2);
-        SchedulerThreads threads = new SchedulerThreads(new ConcurrentTaskScheduler(pool));
+        PoolLauncher threads = new PoolLauncher("export", 2, failure -> {});
+        ThreadPoolExecutor pool = threads.pool();
         try {
             IntStream.range(0, 100).forEach(abandoned -> threads.addSpares(1));
             assertThat(pool.prestartAllCoreThreads()).isEqualTo(8);

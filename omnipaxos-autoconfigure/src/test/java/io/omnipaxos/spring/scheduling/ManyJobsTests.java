@@ -4,6 +4,16 @@ import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.jobs.engine.PeriodicSchedule;
+import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.engine.TimerSpec;
+import io.omnipaxos.internal.jobs.launch.SchedulerLauncher;
+import io.omnipaxos.internal.jobs.launch.SchedulerThreads;
+import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobTask;
+import io.omnipaxos.internal.jobs.runtime.JobThread;
+import io.omnipaxos.internal.jobs.runtime.JobWork;
+import io.omnipaxos.internal.jobs.runtime.StartQueue;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.service.job.JobRecord.Totals;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
@@ -33,6 +43,7 @@ class ManyJobsTests {
 
     private static final String NIGHTLY = "0 0 3 * * *";
 
+    private boolean reruns = true;
     private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:50Z", Duration.ofMillis(100));
 
     @Test
@@ -69,7 +80,7 @@ class ManyJobsTests {
                         node.log,
                         cluster.records,
                         new LeaderOnlyCalls(),
-                        executor,
+                        JobThread.of(executor),
                         new CompletableFuture<>(),
                         Duration.ofHours(1),
                         cluster.gracePeriod,
@@ -77,20 +88,18 @@ class ManyJobsTests {
                         pid -> false),
                 node,
                 noNames)) {
-            jobs.add(
-                    node.options,
-                    new JobTask(
-                            new PeriodicSchedule(false, Duration.ofDays(1), Duration.ofMillis(500)),
-                            Runnable.class.getMethod("run"),
-                            () -> started.complete(null),
-                            false,
-                            scheduler,
-                            new SchedulerThreads(scheduler),
-                            Clock.systemUTC(),
-                            false,
-                            true));
-
-            executor.execute(jobs::tick);
+            Runnable work = () -> started.complete(null);
+            Schedule schedule = new PeriodicSchedule(false, Duration.ofDays(1), Duration.ofMillis(500));
+            Clock clock = Clock.systemUTC();
+            jobs.node()
+                    .add(
+                            node.options,
+                            new JobTask(
+                                    new TimerSpec(schedule, false, false, true, clock.getZone()),
+                                    JobWork.of(Runnable.class.getMethod("run"), work, false),
+                                    new SchedulerLauncher(scheduler, new SchedulerThreads(scheduler), work, clock)),
+                            clock);
+            executor.execute(jobs.node()::tick);
 
             assertThat(started).succeedsWithin(Duration.ofSeconds(30));
         } finally {
@@ -182,6 +191,19 @@ class ManyJobsTests {
     }
 
     @Test
+    void withoutRerunsARunIsClaimedOnlyWhenItsThreadIsFree() {
+        reruns = false;
+        int jobs = 2 * StartQueue.MAX_SUBMITTED;
+        SimulatedNode leader = lead(jobs, job -> "0 1 0 * * *");
+        List<Long> unstarted = new ArrayList<>();
+        leader.work = () -> unstarted.add(claimed() - cluster.started.size());
+
+        cluster.pass("11s");
+
+        assertThat(unstarted).hasSize(jobs).containsOnly(0L);
+    }
+
+    @Test
     @Tag("long")
     void longRunsAreClaimedAheadOnlyUntilThatIsKnown() {
         int jobs = 60;
@@ -248,7 +270,7 @@ class ManyJobsTests {
     private SimulatedNode node(int jobs, IntFunction<String> cron) {
         SimulatedNode node = cluster.node();
         for (int job = 0; job < jobs; job++) {
-            node.options("job" + job, false, false).cron(cron.apply(job));
+            node.options("job" + job, false, reruns).cron(cron.apply(job));
         }
         return node;
     }

@@ -3,8 +3,6 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.service.job.JobCommand;
-import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.guard.CallObserver;
@@ -238,10 +236,6 @@ class RunSimulationTests {
         node.fixedDelay(MINUTE).work = () -> cluster.pass("10m");
         cluster.elect(node);
         cluster.pass("5s");
-        // Durations count real time, so the result needs a correction.
-        JobCommand tenMinutes =
-                new JobCommand.Finish(cluster.record().runs().get(0).id(), Outcome.SUCCEEDED, 600_000, null, false);
-        JobService.append(node.log, JOB, tenMinutes).join();
         List<JobProblem> problems = new ArrayList<>();
         node.work = () -> {
             node.work = () -> {};

@@ -3,6 +3,9 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.jobs.engine.RunState;
+import io.omnipaxos.internal.jobs.launch.SchedulerThreads;
+import io.omnipaxos.internal.jobs.runtime.Run;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -14,7 +17,6 @@ import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -53,7 +55,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import reactor.core.publisher.Mono;
@@ -166,7 +167,7 @@ class RunTests {
         Run hung = started("plain");
         try {
             assertThat(hung.stop(Outcome.TIMED_OUT)).isTrue();
-            assertThat(hung.state()).isEqualTo(Run.State.STOPPING);
+            assertThat(hung.state()).isEqualTo(RunState.STOPPING);
             hung.abandon();
 
             assertThat(result("plain", hung).outcome()).isEqualTo(Outcome.TIMED_OUT);
@@ -281,7 +282,7 @@ class RunTests {
     }
 
     private static List<Run> activeRuns(String job) {
-        return ((Job) ((Map<?, ?>) ReflectionTestUtils.getField(jobs(), "jobs")).get("jobs." + job)).activeRuns();
+        return jobs().node().own("jobs." + job).activeRuns();
     }
 
     private static JobStatus status(String job) {

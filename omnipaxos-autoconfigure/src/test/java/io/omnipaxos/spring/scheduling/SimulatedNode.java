@@ -5,6 +5,19 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.jobs.engine.CronSchedule;
+import io.omnipaxos.internal.jobs.engine.PeriodicSchedule;
+import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.engine.TimerSpec;
+import io.omnipaxos.internal.jobs.launch.AdjustedCronTrigger;
+import io.omnipaxos.internal.jobs.launch.SchedulerLauncher;
+import io.omnipaxos.internal.jobs.launch.SchedulerThreads;
+import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.internal.jobs.runtime.JobTask;
+import io.omnipaxos.internal.jobs.runtime.JobWork;
+import io.omnipaxos.internal.jobs.runtime.SpringTimes;
+import io.omnipaxos.internal.jobs.runtime.TimerBinding;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.token.TokenRenewal;
@@ -59,6 +72,7 @@ final class SimulatedNode implements Leadership {
 
     final long pid;
     final ServiceLog log;
+    final JobEnvironment environment;
     final ScheduledJobs jobs;
     Duration clockOffset = Duration.ZERO;
     Supplier<Fault> faults = () -> Fault.NONE;
@@ -71,6 +85,7 @@ final class SimulatedNode implements Leadership {
     boolean logAway;
     boolean asynchronous;
     boolean overlaps;
+    boolean restartsPeriods = true;
     boolean schedulerRejects;
     boolean threadBusy;
     long leadershipChecks;
@@ -111,17 +126,18 @@ final class SimulatedNode implements Leadership {
             case "readBarrier" -> readBarrier();
             default -> cluster.featureLevel;
         });
+        this.environment = new JobEnvironment(
+                log,
+                cluster.records,
+                new LeaderOnlyCalls(),
+                new SimulatedThread(cluster),
+                CompletableFuture.completedFuture(true),
+                cluster.tick,
+                cluster.gracePeriod,
+                new NodeDirectory(0, NAME, "", 0),
+                other -> other != pid && cluster.inContact.contains(other));
         this.jobs = new ScheduledJobs(
-                new JobEnvironment(
-                        log,
-                        cluster.records,
-                        new LeaderOnlyCalls(),
-                        Runnable::run,
-                        CompletableFuture.completedFuture(true),
-                        cluster.tick,
-                        cluster.gracePeriod,
-                        new NodeDirectory(0, NAME, "", 0),
-                        other -> other != pid && cluster.inContact.contains(other)),
+                environment,
                 this,
                 stub(Leaderships.class, (method, arguments) -> method.equals("get") ? name() : cluster.names()));
     }
@@ -183,12 +199,12 @@ final class SimulatedNode implements Leadership {
         CronTrigger adjusted = AdjustedCronTrigger.of(expression, zone, rule);
         CronTrigger trigger = adjusted == null ? new CronTrigger(expression, zone) : adjusted;
         UnaryOperator<Instant> next = fired -> trigger.nextExecution(new SimpleTriggerContext(clock));
-        return schedule(new CronSchedule(expression, zone, rule, overlaps), next.apply(null), next);
+        return schedule(new CronSchedule(expression, zone, rule, overlaps, SpringTimes.PARSER), next.apply(null), next);
     }
 
     /** Adds a cron expression that is {@code -}. */
     SimulatedNode switchedOff() {
-        jobs.setSwitchedOff(options, true, clock);
+        jobs.node().setSwitchedOff(options, true, clock);
         return this;
     }
 
@@ -231,19 +247,15 @@ final class SimulatedNode implements Leadership {
                 asMethod(work);
             }
         };
-        JobTimer timer = jobs.add(
-                options,
-                new JobTask(
-                        schedule,
-                        ReflectionUtils.findMethod(Runnable.class, "run"),
-                        method,
-                        asynchronous,
-                        scheduler,
-                        new SchedulerThreads(scheduler),
-                        clock,
-                        overlaps,
-                        true));
-        SpringTimer spring = new SpringTimer(timer.trigger(), first, next);
+        TimerBinding timer = jobs.node()
+                .add(
+                        options,
+                        new JobTask(
+                                new TimerSpec(schedule, asynchronous, overlaps, restartsPeriods, clock.getZone()),
+                                JobWork.of(ReflectionUtils.findMethod(Runnable.class, "run"), method, asynchronous),
+                                new SchedulerLauncher(scheduler, new SchedulerThreads(scheduler), method, clock)),
+                        clock);
+        SpringTimer spring = new SpringTimer(timer::fire, first, next);
         timer.scheduledAs(spring.future);
         timers.add(spring);
         return this;
@@ -278,7 +290,7 @@ final class SimulatedNode implements Leadership {
             return;
         }
         timers.forEach(SpringTimer::enqueueIfDue);
-        jobs.tick();
+        jobs.node().tick();
         // They arrive after the commands that this tick has written.
         commitLate();
         while (!threadBusy && !frozen && !schedulerQueue.isEmpty()) {

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
@@ -525,8 +526,7 @@ class UnfinishedRunTests {
 
     private SimulatedNode node(boolean waits, boolean reruns) {
         SimulatedNode node = cluster.node();
-        node.options = new JobOptions(
-                JOB, "", false, reruns, Duration.ofMinutes(waits ? 10 : 0), waits, JobScope.Annotated.INSTANCE);
+        node.options = new JobOptions(JOB, "", false, reruns, Duration.ofMinutes(waits ? 10 : 0), waits, false);
         return schedule.apply(node);
     }
 

@@ -1,0 +1,162 @@
+package io.omnipaxos.internal.jobs;
+
+import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.jobs.engine.CronTimes;
+import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.KeyText;
+import io.omnipaxos.internal.jobs.runtime.SpringTimes;
+import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.RerunState;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.Turn;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Requests a rerun or a cancellation, or explains why the record does not allow it. Needs only the record, not the job's code. */
+public final class JobInterventions {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    private static final int MAX_SUGGESTED = 5;
+
+    private final JobEnvironment environment;
+
+    public JobInterventions(JobEnvironment environment) {
+        this.environment = environment;
+    }
+
+    public CompletableFuture<Void> rerun(String job, Instant time) {
+        return currentRecord(job, "Rerunning a time").thenCompose(record -> {
+            if (!isKnown(job, record, time)) {
+                throw unknown(job, record, time);
+            }
+            return environment
+                    .append(job, new JobCommand.RequestRerun(time.toEpochMilli()))
+                    .thenAccept(accepted -> {
+                        if (accepted) {
+                            LOGGER.info("The job {} was asked to rerun {}", KeyText.printable(job), time);
+                        } else {
+                            explainRefusal(job, time);
+                        }
+                    });
+        });
+    }
+
+    /** A rerun that already waits fulfills the request. */
+    private void explainRefusal(String job, Instant time) {
+        JobRecord record = environment.records().record(job);
+        String run = "The run of the job " + job + " for " + time;
+        switch (record.rerunState(time.toEpochMilli())) {
+            case WAITING -> {}
+            case SUCCEEDED -> throw new IllegalStateException(run + " has succeeded. Use run-job for an extra run");
+            case RUNNING -> throw new IllegalStateException(run + " is in progress");
+            case POSSIBLE -> throw new IllegalStateException(run + " has just ended. Check its outcome");
+            case TOO_MANY ->
+                throw new IllegalStateException("The job " + job + " already has "
+                        + record.requestedReruns().size() + " reruns that wait. Try again when they have started");
+            case UNKNOWN -> throw unknown(job, record, time);
+        }
+    }
+
+    /**
+     * Names the runs that it has seen, so that a request that arrives late cannot stop the next run.
+     *
+     * @param living the runs that are at work without a token. Their nodes see the request even if the record refuses it
+     * @param cancelUnrecorded stops the runs of this node that have no record, and returns whether there are any
+     */
+    public CompletableFuture<Void> cancel(
+            String job, Instant startedBy, Supplier<List<RunRecord>> living, BooleanSupplier cancelUnrecorded) {
+        return currentRecord(job, "Cancelling a run")
+                .thenCompose(record -> {
+                    boolean stoppedHere = cancelUnrecorded.getAsBoolean();
+                    List<RunRecord> alive = living.get();
+                    List<Turn> running = Stream.concat(
+                                    record.runs().stream().filter(RunRecord::isRunning), alive.stream())
+                            .filter(run -> !Instant.ofEpochMilli(run.claim().startedAt())
+                                    .isAfter(startedBy))
+                            .map(RunRecord::id)
+                            .distinct()
+                            .toList();
+                    boolean stopsLiving = alive.stream().map(RunRecord::id).anyMatch(running::contains);
+                    return running.isEmpty()
+                            ? CompletableFuture.completedFuture(stoppedHere)
+                            : environment
+                                    .append(job, new JobCommand.Cancel(running))
+                                    .thenApply(accepted -> accepted || stoppedHere || stopsLiving);
+                })
+                .thenAccept(accepted -> {
+                    if (!accepted) {
+                        String which = startedBy.equals(Instant.MAX) ? "" : " that started by " + startedBy;
+                        throw new IllegalStateException(
+                                "The job " + job + " has no run in progress" + which
+                                        + ". Nothing was cancelled. If its runs are not recorded, send the request to its leader."
+                                        + " An abandoned run cannot be cancelled, and ends at the latest when its node restarts");
+                    }
+                    LOGGER.info("The job {} was asked to cancel its run", KeyText.printable(job));
+                });
+    }
+
+    private CompletableFuture<JobRecord> currentRecord(String job, String operation) {
+        return environment.log().readBarrier().thenApply(index -> {
+            if (environment.log().featureLevel() < Services.OPERATIONS_LEVEL) {
+                throw new IllegalStateException(operation + " requires feature level " + Services.OPERATIONS_LEVEL
+                        + ". Update all nodes, and then raise the level with the action raise-feature-level");
+            }
+            return environment.records().record(job);
+        });
+    }
+
+    private static boolean isKnown(String job, JobRecord record, Instant time) {
+        return record.runs().stream().anyMatch(run -> isAt(run.claim().scheduledAt(), time))
+                || record.requestedReruns().stream().anyMatch(requested -> isAt(requested, time))
+                || record.passedTimes().stream().anyMatch(passed -> includes(job, record, passed, time));
+    }
+
+    private static boolean isAt(long millis, Instant time) {
+        return Instant.ofEpochMilli(millis).equals(time);
+    }
+
+    /** Uses the expression that was in force at that time, which this node may no longer have. */
+    private static boolean includes(String job, JobRecord record, PassedTimes passed, Instant time) {
+        if (isAt(passed.first(), time) || isAt(passed.last(), time)) {
+            return true;
+        }
+        CronTimes times = CronTimes.ofKey(
+                passed.schedule(),
+                DaylightSaving.of(passed.schedule(), record, KeyNames.isKey(job)),
+                SpringTimes.PARSER);
+        return times != null
+                && time.isAfter(Instant.ofEpochMilli(passed.first()))
+                && time.isBefore(Instant.ofEpochMilli(passed.last()))
+                && isAt(time.toEpochMilli(), time)
+                && times.includes(time.toEpochMilli());
+    }
+
+    private static IllegalArgumentException unknown(String job, JobRecord record, Instant time) {
+        List<Instant> suggested = Stream.concat(
+                        record.runs().stream().map(run -> run.claim().scheduledAt()),
+                        record.passedTimes().stream().flatMap(passed -> Stream.of(passed.first(), passed.last())))
+                .filter(known -> record.rerunState(known) == RerunState.POSSIBLE)
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .limit(MAX_SUGGESTED)
+                .map(Instant::ofEpochMilli)
+                .toList();
+        return new IllegalArgumentException("The history of the job " + job
+                + " has no run and no missed or skipped time at "
+                + time + ": it is not a past time of the schedule, it is too old, or its run was not recorded. "
+                + (suggested.isEmpty() ? "No time can be rerun" : "Times that can be rerun include " + suggested));
+    }
+}

@@ -1,0 +1,46 @@
+package io.omnipaxos.internal.jobs;
+
+import io.omnipaxos.internal.jobs.runtime.JobScope;
+import io.omnipaxos.service.job.JobService;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The scope of an annotated method. */
+final class MethodScope implements JobScope {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    private final String leadershipName;
+    private final JobService records;
+    private volatile Runnable nameRequest = () -> {};
+
+    MethodScope(String leadershipName, JobService records) {
+        this.leadershipName = leadershipName;
+        this.records = records;
+    }
+
+    void onNameNeeded(Runnable request) {
+        nameRequest = request;
+    }
+
+    @Override
+    public void preferName() {
+        nameRequest.run();
+    }
+
+    @Override
+    public Logger log() {
+        return LOGGER;
+    }
+
+    @Override
+    public String leadershipName() {
+        return leadershipName;
+    }
+
+    @Override
+    public long lastStartBefore(long time) {
+        return JobScope.lastStartBefore(records.records().values(), time);
+    }
+}

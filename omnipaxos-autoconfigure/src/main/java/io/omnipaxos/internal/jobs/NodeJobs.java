@@ -1,0 +1,271 @@
+package io.omnipaxos.internal.jobs;
+
+import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
+import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
+import io.omnipaxos.internal.jobs.report.JobReport;
+import io.omnipaxos.internal.jobs.report.JobReporter;
+import io.omnipaxos.internal.jobs.report.KeyReport;
+import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.internal.jobs.runtime.JobTask;
+import io.omnipaxos.internal.jobs.runtime.JobTicker;
+import io.omnipaxos.internal.jobs.runtime.TimerBinding;
+import io.omnipaxos.internal.keys.DynamicNames;
+import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.spring.scheduling.JobStatus;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+
+/** The scheduled methods and the keyed jobs that one node declares, and the thread on which they take their steps. Thread-safe. */
+public final class NodeJobs implements AutoCloseable {
+
+    public static final Duration TICK = Duration.ofMillis(100);
+
+    /** For how long the record of a job that no leader declares is kept. */
+    private static final Duration RETENTION = Duration.ofDays(30);
+
+    private static final int TICKS_PER_CLEANUP = 600;
+
+    private final JobEnvironment environment;
+    private final LeadershipResolver leaderships;
+    private final @Nullable ScheduledExecutorService timer;
+    private final JobReporter reporter;
+    private final JobTicker ticker;
+    private final KeyedJobRegistry keyed;
+    private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
+    private final List<Consumer<String>> listeners = new ArrayList<>();
+    private volatile Clock clock = Clock.systemUTC();
+    private long ticks;
+
+    /**
+     * Starts nothing until the first job is declared.
+     *
+     * @param timer the executor of the jobs' thread, or null if the caller invokes {@link #tick}
+     */
+    public NodeJobs(
+            JobEnvironment environment,
+            Leadership leadership,
+            Leaderships named,
+            @Nullable ScheduledExecutorService timer) {
+        this.environment = environment;
+        this.leaderships = new LeadershipResolver(() -> leadership, () -> named);
+        this.timer = timer;
+        this.reporter = new JobReporter(environment);
+        this.ticker = new JobTicker(environment, leaderships, reporter);
+        this.keyed = new KeyedJobRegistry(environment, reporter);
+    }
+
+    /** Returns null if the context keeps no run records, or has a mock in place of {@link ScheduledJobs}. */
+    public static @Nullable NodeJobs in(BeanFactory beans) {
+        ScheduledJobs facade = beans.getBeanProvider(ScheduledJobs.class).getIfAvailable();
+        return facade == null ? null : facade.node();
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    /** The executor on which Spring's timers of recorded schedules can run, so that a busy scheduler does not delay them. */
+    public @Nullable ScheduledExecutorService timer() {
+        return timer;
+    }
+
+    // Declarations
+
+    /** A job outlives its bean, so that a replacement of the bean cannot overlook an unfinished run. */
+    public TimerBinding add(JobOptions options, JobTask task, Clock jobClock) {
+        return declare(options, jobClock).add(task);
+    }
+
+    /** States whether a job has a cron expression that is {@code -} on this node. */
+    public void setSwitchedOff(JobOptions options, boolean switchedOff, Clock jobClock) {
+        if (switchedOff || jobs.containsKey(options.name())) {
+            declare(options, jobClock).submit(new Input.SwitchedOff(switchedOff));
+        }
+    }
+
+    /** Registers what to do if the holder of a job's name leaves the job out. */
+    public void onNameNeeded(String name, Runnable request) {
+        Job job = jobs.get(name);
+        if (job != null && job.scope() instanceof MethodScope scope) {
+            scope.onNameNeeded(() -> {
+                scope.log()
+                        .info(
+                                "The holder of the name '{}' does not run the job {}, so this node now prefers the name",
+                                scope.leadershipName(),
+                                name);
+                request.run();
+            });
+        }
+    }
+
+    private Job declare(JobOptions options, Clock jobClock) {
+        MethodScope scope = new MethodScope(options.leadership(), environment.records());
+        Job job = new Job(
+                options.name(),
+                options.policy(environment.gracePeriod()),
+                scope,
+                leaderships.get(options.leadership()),
+                ticker,
+                jobClock);
+        List<Consumer<String>> told;
+        synchronized (this) {
+            Job known = jobs.get(options.name());
+            if (known != null) {
+                return known;
+            }
+            reserve(options.name(), jobClock);
+            jobs.put(options.name(), job);
+            ticker.add(job);
+            told = List.copyOf(listeners);
+        }
+        told.forEach(listener -> listener.accept(options.name()));
+        return job;
+    }
+
+    /**
+     * Adds a keyed job, which lists no keys until it is started.
+     *
+     * @throws IllegalArgumentException if an annotated job has the name
+     */
+    public KeyedJobRunner addKeyed(KeyedDeclaration declaration) {
+        KeyedJobRunner runner = new KeyedJobRunner(
+                declaration, environment, DynamicNames.of(leaderships.named().get()), ticker);
+        List<Consumer<String>> told;
+        synchronized (this) {
+            reserve(declaration.name(), declaration.clock());
+            keyed.add(runner);
+            told = List.copyOf(listeners);
+        }
+        told.forEach(listener -> listener.accept(declaration.name()));
+        return runner;
+    }
+
+    /** The first annotated job decides which clock applies. */
+    private void reserve(String name, Clock jobClock) {
+        if (jobs.containsKey(name) || keyed.names().contains(name)) {
+            throw new IllegalArgumentException("The job name '" + name
+                    + "' is used by a keyed job and by a scheduled method. Give one of them another name");
+        }
+        if (jobs.isEmpty()) {
+            clock = jobClock;
+            if (timer != null && keyed.names().isEmpty()) {
+                Future<?> unused = timer.scheduleWithFixedDelay(
+                        this::tick, 0, environment.tick().toMillis(), TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
+    /** Calls the listener with the name of each job, now and later. */
+    public void onDeclared(Consumer<String> listener) {
+        List<String> names = new ArrayList<>();
+        synchronized (this) {
+            listeners.add(listener);
+            names.addAll(jobs.keySet());
+            names.addAll(keyed.names());
+        }
+        names.forEach(listener);
+    }
+
+    // Queries
+
+    /** The jobs that this node declares and those that have a record. A keyed job is one name for all its keys. */
+    public SortedSet<String> names() {
+        SortedSet<String> names = new TreeSet<>(jobs.keySet());
+        names.addAll(keyed.names());
+        environment.records().records().keySet().stream()
+                .filter(name -> !keyed.isKey(name))
+                .forEach(names::add);
+        return names;
+    }
+
+    public Optional<JobStatus> find(String name) {
+        Job job = jobs.get(name);
+        if (job != null && reporter.isScheduled(job)) {
+            return Optional.of(reporter.status(job));
+        }
+        String key = KeyNames.keyOf(name);
+        Optional<KeyReport> report = keyedJob(KeyNames.jobOf(name));
+        if (report.isPresent()) {
+            return key == null
+                    ? Optional.of(report.get().sum().status())
+                    : report.get().find(key);
+        }
+        JobRecord record = environment.records().record(name);
+        return record.isEmpty()
+                ? Optional.empty()
+                : Optional.of(JobReport.ofRecord(name, record, List.of(), null, clock.millis()));
+    }
+
+    /** The keyed jobs by name. */
+    public Map<String, KeyedDeclaration> keyedDeclarations() {
+        return keyed.declarations();
+    }
+
+    public Optional<KeyReport> keyedJob(String name) {
+        return jobs.containsKey(name) ? Optional.empty() : keyed.report(name, clock);
+    }
+
+    /** The job of a method or a key on this node. */
+    public @Nullable Job own(String name) {
+        Job job = jobs.get(name);
+        return job == null ? keyed.job(name) : job;
+    }
+
+    public long count(String name, ScheduledJobs.Event event) {
+        Job job = own(name);
+        return job == null ? keyed.count(name, event) : job.count(event);
+    }
+
+    // On the thread of the jobs
+
+    public void tick() {
+        keyed.tick();
+        ticker.tick(clock);
+        if (++ticks % TICKS_PER_CLEANUP == 0) {
+            environment.execute(this::removeExpiredRecords);
+        }
+    }
+
+    private void removeExpiredRecords() {
+        if (!leaderships.cluster().get().isLeader()) {
+            return;
+        }
+        environment.records().records().forEach((name, record) -> {
+            if (!jobs.containsKey(name)
+                    && clock.millis() - keyed.lastSeen(name, record, clock.millis()) > RETENTION.toMillis()) {
+                CompletableFuture<Boolean> unused = environment.append(name, new JobCommand.Remove(record.lastSeen()));
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        if (timer != null) {
+            timer.shutdown();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job as one node sees it.
+ *
+ * @param schedules the keys of those that this node declares
+ * @param recorded whether any of them has recorded runs
+ * @param runs those of the record, and those that only this node knows; the oldest first
+ * @param next when the next run is expected, or {@link Schedule#NEVER}
+ * @param delay null if the job is on time
+ */
+public record Assessment(
+        long now,
+        JobRecord record,
+        List<String> schedules,
+        boolean recorded,
+        List<RunRecord> runs,
+        long next,
+        @Nullable Delay delay,
+        @Nullable Wait waitingFor) {
+
+    /** Why a due time has not run. */
+    public enum Cause {
+        NO_LEADER,
+        NOT_DECLARED,
+        NOT_STARTED,
+        SCHEDULER_BUSY,
+        ASYNC_QUEUED,
+        WRITE_FAILED,
+        STILL_RUNNING,
+        ABANDONED_RUNS
+    }
+
+    /**
+     * A due time that has not run.
+     *
+     * @param timer one that is affected
+     * @param cancelled whether that timer is cancelled
+     * @param leader the pid of the job's leader, or 0
+     */
+    public record Delay(Cause cause, long since, int timer, boolean cancelled, long leader) {}
+
+    /**
+     * The run of a former leadership that keeps the next one from starting.
+     *
+     * @param alive whether its node reports that it is still at work
+     * @param until when its timeout ends the wait, or {@link Schedule#NEVER}
+     */
+    public record Wait(Claim claim, boolean alive, long until) {}
+}

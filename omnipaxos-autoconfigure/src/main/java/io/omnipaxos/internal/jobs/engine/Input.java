@@ -1,0 +1,78 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.Turn;
+import java.time.Instant;
+import java.util.List;
+
+/** What has happened to a job. A timer is one of its schedules on this node. Timers and threads have numbers, which begin with 1. */
+public sealed interface Input {
+
+    /** In place of the number of a thread. */
+    long NO_THREAD = 0;
+
+    /** The job's {@link Effect.WakeAt} has come, or its record or its leadership has changed. */
+    record Tick() implements Input {}
+
+    // From the application
+
+    record Declared(int timer, TimerSpec spec) implements Input {}
+
+    /** The application or a shutdown of its scheduler has cancelled the timer. Its delays are still reported. */
+    record Cancelled(int timer) implements Input {}
+
+    /** The application has cancelled the timer on purpose, so it has no delays. */
+    record Removed(int timer) implements Input {}
+
+    /** Whether the method has a cron expression that is {@code -} on this node. */
+    record SwitchedOff(boolean off) implements Input {}
+
+    /** An operator stops the runs that have no record, and that started by a time. */
+    record CancelUnrecorded(Instant startedBy) implements Input {}
+
+    // From threads
+
+    /**
+     * Spring's own timer has fired.
+     *
+     * @param thread waits for {@link Effect.Begin} or {@link Effect.Decline}, if the period is too short for a record
+     */
+    record TimerFired(int timer, long thread) implements Input {}
+
+    /** A requested thread waits for {@link Effect.Begin} or {@link Effect.Decline}. */
+    record ThreadReady(int timer, long thread) implements Input {}
+
+    /** A requested thread will not come, or does not want to wait any longer. */
+    record ThreadGone(int timer, long thread) implements Input {}
+
+    /** So many runs are due that this one may be claimed before it has its thread. */
+    record ClaimAhead(int timer) implements Input {}
+
+    record RunChanged(RunRef run, RunStatus status) implements Input {}
+
+    // Results of effects
+
+    record Admitted(RunRef run, boolean granted) implements Input {}
+
+    /** What became of the {@link Effect.Append}. */
+    enum Written implements Input {
+        ACCEPTED,
+        REFUSED,
+        /** It may be applied later, unless a command with a later turn precedes it. */
+        UNKNOWN
+    }
+
+    record LogRead(Effect.ReadLog request, boolean available) implements Input {}
+
+    /** The {@link Effect.RenewToken} has ended, with any result. */
+    record Renewed() implements Input {}
+
+    /** The {@link Effect.PadLog} has ended, with any result. */
+    record Padded() implements Input {}
+
+    // From the log, which reports these commands even if the record refuses them
+
+    record SignOfLife(RunRecord run, long at) implements Input {}
+
+    record CancelRequested(List<Turn> runs) implements Input {}
+}

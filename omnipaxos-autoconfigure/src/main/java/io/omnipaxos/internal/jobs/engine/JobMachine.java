@@ -1,0 +1,379 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.internal.jobs.engine.Effect.WakeAt;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what one job does on one node. Each {@link Input} is a step, which reads a {@link View} and returns {@link Effect}s. Most
+ * steps end in {@link #progress}, which compares the job's record with the clock. A method is called only after its claim is committed.
+ * Not thread-safe.
+ *
+ * <ul>
+ *   <li>{@link JobAdoption} decides whether this leadership may own the job.
+ *   <li>{@link UnfinishedRuns} decides whether it waits for a run of a former leadership.
+ *   <li>{@link JobPlanner} decides which time starts next, and which are missed or skipped.
+ *   <li>{@link RunStarter} and {@link JobTimer} give a run its claim and its thread, and {@link JobRuns} records its result.
+ *   <li>{@link JobTimeouts} stops and abandons runs.
+ *   <li>{@link JobSleep} decides when the next step is due, and {@link JobAssessor} describes the job for operators.
+ * </ul>
+ */
+public final class JobMachine {
+
+    /** A job that has a delay is not {@linkplain #assess assessed} before it has been behind for this long. */
+    public static final long PATIENCE_MILLIS = 5000;
+
+    private final Step step = new Step();
+    private final List<JobTimer> timers = new ArrayList<>();
+    private final JobPolicy policy;
+    private final JobLeadership tenure;
+    private final PauseTracker pauses;
+    private final JobWriter writer;
+    private final JobRuns runs;
+    private final OtherLeaders otherLeaders;
+    private final UnfinishedRuns unfinished;
+    private final JobPlanner planner;
+    private final JobAdoption adoption;
+    private final JobTimeouts timeouts;
+    private final RunStarter starter;
+    private final OverdueRule overdue;
+    private final JobAssessor assessor;
+    private final JobSleep sleep;
+
+    /**
+     * Creates a machine, or wakes a dormant one.
+     *
+     * @param past a new instance for a new job, or what {@link #hibernate} has returned
+     */
+    public JobMachine(JobPolicy policy, DormantJob past) {
+        this.policy = policy;
+        if (past.spec != null) {
+            timers.add(new JobTimer(step, past.spec, past));
+        }
+        tenure = new JobLeadership(step, past);
+        pauses = new PauseTracker(past);
+        writer = new JobWriter(step, past);
+        runs = new JobRuns(step, writer, policy.rerunInterrupted());
+        otherLeaders = new OtherLeaders(step, policy, timers, past);
+        unfinished = new UnfinishedRuns(step, policy, tenure, runs);
+        timeouts = new JobTimeouts(step, policy.timeout(), tenure, runs);
+        planner = new JobPlanner(step, policy, tenure, pauses, writer, runs, unfinished, otherLeaders, timers);
+        adoption = new JobAdoption(step, policy, tenure, writer, runs, unfinished, planner, timers, past);
+        starter = new RunStarter(step, policy, tenure, writer, runs, planner, adoption, timeouts);
+        overdue = new OverdueRule(step, policy, tenure, writer, runs, planner, otherLeaders, past);
+        assessor = new JobAssessor(step, tenure, runs, unfinished, planner, overdue, timers);
+        sleep = new JobSleep(step, policy, tenure, writer, runs, otherLeaders, planner, timers, past);
+    }
+
+    /** Takes one step. A failure ends it with {@link Notice.Defect}, because the effects that it has decided on must not be lost. */
+    public List<Effect> step(View view, Input input) {
+        step.begin(view);
+        try {
+            dispatch(input);
+        } catch (RuntimeException failure) {
+            if (input instanceof Input.TimerFired fired) {
+                step.emit(new Effect.Decline(fired.timer(), fired.thread()));
+            }
+            step.emit(new Notice.Defect(failure));
+            step.emit(WakeAt.NEXT_TICK);
+        }
+        return step.end();
+    }
+
+    private void dispatch(Input input) {
+        if (input instanceof Input.Tick) {
+            tick();
+        } else if (input instanceof Input.Written result) {
+            written(result);
+        } else if (input instanceof Input.RunChanged changed) {
+            runChanged(changed.run(), changed.status());
+        } else if (input instanceof Input.Admitted admitted) {
+            observe();
+            starter.admitted(admitted.run(), admitted.granted());
+        } else {
+            step.emit(WakeAt.NEXT_TICK);
+            if (input instanceof Input.TimerFired fired) {
+                timerFired(fired);
+            } else if (input instanceof Input.ThreadReady ready) {
+                threadReady(ready);
+            } else if (input instanceof Input.ThreadGone gone) {
+                withTimer(gone.timer(), timer -> timer.threadGone(gone.thread()));
+            } else if (input instanceof Input.ClaimAhead ahead) {
+                withTimer(ahead.timer(), JobTimer::allowClaimAhead);
+                step.emit(WakeAt.NOW);
+            } else {
+                note(input);
+            }
+        }
+    }
+
+    /** Takes note of an input on which the next tick acts. */
+    private void note(Input input) {
+        if (input instanceof Input.Declared declared) {
+            timers.add(new JobTimer(
+                    step,
+                    declared.timer(),
+                    planner.distinct(declared.spec()),
+                    step.view().now()));
+            adoption.timersChanged();
+            tenure.beginGap();
+        } else if (input instanceof Input.Cancelled cancelled) {
+            withTimer(cancelled.timer(), JobTimer::cancel);
+        } else if (input instanceof Input.Removed removed) {
+            assessor.forget(removed.timer());
+        } else if (input instanceof Input.SwitchedOff switched) {
+            planner.former().setSwitchedOff(switched.off());
+        } else if (input instanceof Input.CancelUnrecorded cancel) {
+            timeouts.cancelUnrecorded(cancel.startedBy());
+        } else if (input instanceof Input.CancelRequested cancel) {
+            timeouts.cancelRequested(cancel.runs());
+        } else if (input instanceof Input.SignOfLife sign) {
+            unfinished.signOfLife(sign.run(), sign.at());
+        } else if (input instanceof Input.LogRead read) {
+            unfinished.logRead(read.request(), read.available());
+        } else if (input instanceof Input.Renewed) {
+            tenure.renewed();
+        } else if (input instanceof Input.Padded) {
+            adoption.padded();
+        }
+    }
+
+    private void tick() {
+        observe();
+        JobRecord record = step.view().record();
+        otherLeaders.observe(record, unfinished.describe(record) != null);
+        assessor.observe();
+        progress();
+        step.emit(new WakeAt(sleep.plan(record, isInTransition(record))));
+        if (sleep.behindSince() == Schedule.NEVER) {
+            overdue.onTime();
+        }
+    }
+
+    private boolean isInTransition(JobRecord record) {
+        return unfinished.hasSigns()
+                || (writes(record)
+                        && !(adoption.owns(record)
+                                && planner.former().of(record).isEmpty()));
+    }
+
+    private void observe() {
+        if (writer.isFailing()) {
+            // A leader that cannot write claims serves the job no better than none.
+            tenure.beginGap();
+        }
+        tenure.observe();
+        pauses.observe(step.view().record(), tenure.now(), tenure.watchedUntil());
+    }
+
+    private void timerFired(Input.TimerFired fired) {
+        observe();
+        JobTimer timer = timer(fired.timer());
+        boolean takesThread = timer != null && starter.timerFired(timer, fired.thread());
+        if (!takesThread && fired.thread() != Input.NO_THREAD) {
+            step.emit(new Effect.Decline(fired.timer(), fired.thread()));
+        }
+        if (fired.thread() == Input.NO_THREAD) {
+            progress();
+        }
+    }
+
+    private void threadReady(Input.ThreadReady ready) {
+        JobTimer timer = timer(ready.timer());
+        if (timer == null) {
+            step.emit(new Effect.Decline(ready.timer(), ready.thread()));
+            return;
+        }
+        timer.threadReady(ready.thread());
+        observe();
+        starter.beginUnstarted(timer);
+        progress();
+        if (!tenure.isAdmitting()) {
+            timer.nothingClaimed();
+        }
+    }
+
+    /** A refused or failed write is retried with the next tick, and no thread or handover waits for that. */
+    private void written(Input.Written result) {
+        JobCommand command = writer.written(result);
+        if (command instanceof JobCommand.Start start) {
+            observe();
+            starter.claimWritten(start, result);
+        } else if (command instanceof JobCommand.Adopt) {
+            adoption.written(result);
+        } else if (command instanceof JobCommand.Return) {
+            runs.returnWritten(result);
+        } else if (command instanceof JobCommand.Finish) {
+            runs.resultWritten(result);
+        }
+        if (result == Input.Written.ACCEPTED) {
+            step.emit(WakeAt.NOW);
+        } else {
+            timers.forEach(JobTimer::nothingClaimed);
+            runs.releaseUnwritten();
+            step.emit(WakeAt.NEXT_TICK);
+        }
+    }
+
+    private void runChanged(RunRef ref, RunStatus status) {
+        RunState state = status.state();
+        ActiveRun run = runs.find(ref);
+        if (state == RunState.CLAIMED || (run == null && state.isOver())) {
+            return;
+        }
+        if (run == null) {
+            // A scheduler or an executor has made a call that was no longer expected.
+            run = new ActiveRun(ref, timer(ref.timer()), ActiveRun.Source.AFTER_CLAIM);
+            run.admit();
+            runs.add(run);
+        }
+        boolean wasOver = run.state().isOver();
+        run.update(status, step.view().nanos());
+        JobTimer timer = run.timer();
+        if (timer != null) {
+            timer.changed(run, step.view().now());
+        }
+        if (state == RunState.RETURNED) {
+            runs.returned(run);
+        } else if (status.result() != null) {
+            runs.ended(run, status.result(), status.elapsed());
+        }
+        step.emit(state.isOver() && !wasOver ? WakeAt.NOW : WakeAt.NEXT_TICK);
+    }
+
+    /** The order matters: a cursor moves only without open claims, and before the result that lets a handover continue. */
+    private void progress() {
+        JobRecord record = step.view().record();
+        follow(record);
+        timers.forEach(starter::startOwedRun);
+        if (writer.isBusy() || runs.writeReturn()) {
+            return;
+        }
+        // An adoption would report a run as interrupted whose result this node knows.
+        if (record.turn().token() != tenure.token() && runs.writeResult()) {
+            return;
+        }
+        boolean writes = writes(record);
+        if ((writes && (adoption.adopt(record) || (adoption.owns(record) && planner.adjust(record))))
+                || runs.writeResult()) {
+            return;
+        }
+        boolean mayStart = writes && tenure.isAdmitting() && adoption.owns(record) && timeouts.allowsRun();
+        for (JobTimer timer : timers) {
+            JobCommand.Start start = mayStart ? planner.nextStart(timer, record) : null;
+            if (start == null) {
+                timer.nothingDue(tenure.now());
+            } else if (timer.wantsClaim()) {
+                starter.claim(timer, start);
+                return;
+            } else {
+                // A crash loses a run that is claimed ahead of its thread, unless the job repeats it.
+                timer.requestThread(start.claim().scheduledAt(), policy.rerunInterrupted());
+            }
+        }
+    }
+
+    private boolean writes(JobRecord record) {
+        return tenure.token() != 0 && step.view().hasRecords() && adoption.needsRecord(record);
+    }
+
+    private void follow(JobRecord record) {
+        timeouts.check(record);
+        unfinished.follow(record);
+        adoption.follow(record);
+        timers.forEach(starter::followUnstarted);
+        runs.withdrawQueued(tenure);
+        // A draining leader still defers the times of beans that the shutdown has cancelled.
+        if (!tenure.isDraining() && !writer.isBusy() && timers.stream().anyMatch(JobTimer::isCancelled)) {
+            List<JobTimer> cancelled = timers.stream()
+                    .filter(timer -> timer.isCancelled() && !timer.hasUnstarted())
+                    .toList();
+            cancelled.forEach(JobTimer::withdraw);
+            timers.removeAll(cancelled);
+        }
+    }
+
+    private @Nullable JobTimer timer(int id) {
+        for (JobTimer timer : timers) {
+            if (timer.id() == id) {
+                return timer;
+            }
+        }
+        return null;
+    }
+
+    private void withTimer(int id, Consumer<JobTimer> action) {
+        timers.stream().filter(timer -> timer.id() == id).forEach(action);
+    }
+
+    // Queries, which change no decision
+
+    public Assessment assess(View view) {
+        return read(view, assessor::assess);
+    }
+
+    /** The runs that are known to be at work although their token has ended. */
+    public List<RunRecord> livingRuns(View view) {
+        return read(view, () -> unfinished.living(view.record()));
+    }
+
+    private <T> T read(View view, Supplier<T> query) {
+        step.begin(view);
+        T result = query.get();
+        List<Effect> none = step.end();
+        assert none.isEmpty();
+        return result;
+    }
+
+    /** Since when the job may have a delay, or {@link Schedule#NEVER}, as of the last tick. */
+    public long behindSince() {
+        return sleep.behindSince();
+    }
+
+    /** Whether {@link Input.CancelUnrecorded} concerns any run. */
+    public boolean hasUnrecordedRun(Instant startedBy) {
+        return !timeouts.unrecorded(startedBy).isEmpty();
+    }
+
+    /** The runs that a later effect can concern. */
+    public Set<RunRef> knownRuns() {
+        return runs.known();
+    }
+
+    /** Whether a later effect or assessment can concern a timer. */
+    public boolean knows(int timer) {
+        return timer(timer) != null || assessor.watches(timer);
+    }
+
+    /** Whether all timers are cancelled, and nothing remains to be run or written. */
+    public boolean isDrained() {
+        return timers.isEmpty() && runs.isSettled() && !writer.isBusy();
+    }
+
+    /** Returns what a new machine needs to continue like this one, or null unless this is a key that has nothing in progress. */
+    public @Nullable DormantJob hibernate() {
+        if (!policy.isKey() || timers.size() != 1 || runs.hasWork()) {
+            return null;
+        }
+        DormantJob past = new DormantJob();
+        pauses.save(past);
+        overdue.save(past);
+        sleep.save(past);
+        otherLeaders.save(past);
+        boolean isIdle = writer.save(past)
+                && timers.get(0).save(past)
+                && tenure.save(past)
+                && adoption.save(past)
+                && unfinished.isIdle()
+                && planner.isIdle();
+        return isIdle ? past : null;
+    }
+}

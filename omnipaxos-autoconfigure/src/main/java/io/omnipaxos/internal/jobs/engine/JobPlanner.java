@@ -1,0 +1,304 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.internal.jobs.engine.Schedule.Adjustment;
+import io.omnipaxos.internal.jobs.engine.Schedule.Due;
+import io.omnipaxos.internal.jobs.engine.SharedTimes.Other;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobCommand.Declared;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.RunRecord.Trigger;
+import io.omnipaxos.service.job.ScheduleRecord;
+import io.omnipaxos.service.job.Turn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which time of a job starts next, and which times are passed over. */
+final class JobPlanner {
+
+    /** A leader that has the job can fail this long after a time without having claimed or deferred it. */
+    private static final long WITNESS_MARGIN_MILLIS = 10_000;
+
+    /** After a skip or deferral whose write took at least this long, a run has as much time as the write to get a thread and a claim. */
+    private static final long MIN_CLAIM_WINDOW_MILLIS = 500;
+
+    /** A write that seems to take longer has included a pause of the process or a jump of the clock. */
+    private static final long MAX_CLAIM_WINDOW_MILLIS = 5000;
+
+    private final Step step;
+    private final JobPolicy policy;
+    private final PauseTracker pauses;
+    private final JobLeadership tenure;
+    private final JobWriter writer;
+    private final JobRuns runs;
+    private final UnfinishedRuns unfinished;
+    private final List<JobTimer> timers;
+    private final FormerSchedules former;
+    private final OtherLeaders otherLeaders;
+
+    private long delayWriteBegunAt = Schedule.NEVER;
+    private long slowWriteEndedAt = Schedule.LONG_AGO;
+    private long claimWindow;
+
+    JobPlanner(
+            Step step,
+            JobPolicy policy,
+            JobLeadership tenure,
+            PauseTracker pauses,
+            JobWriter writer,
+            JobRuns runs,
+            UnfinishedRuns unfinished,
+            OtherLeaders otherLeaders,
+            List<JobTimer> timers) {
+        this.step = step;
+        this.policy = policy;
+        this.tenure = tenure;
+        this.pauses = pauses;
+        this.writer = writer;
+        this.runs = runs;
+        this.unfinished = unfinished;
+        this.otherLeaders = otherLeaders;
+        this.timers = timers;
+        this.former = new FormerSchedules(timers, tenure, policy);
+    }
+
+    FormerSchedules former() {
+        return former;
+    }
+
+    /** Whether no slow write affects the next decisions. */
+    boolean isIdle() {
+        return delayWriteBegunAt == Schedule.NEVER && Math.abs(tenure.now() - slowWriteEndedAt) >= claimWindow;
+    }
+
+    /** Until when the job, or the keyed job of a key, was paused. */
+    long pausedUntil() {
+        return Math.max(pauses.pausedUntil(step.view().now()), step.view().keysPausedUntil());
+    }
+
+    /** Gives a new timer a schedule that the record can tell from the job's other ones. */
+    TimerSpec distinct(TimerSpec spec) {
+        List<Schedule> earlier = timers.stream()
+                .filter(timer -> !timer.isCancelled())
+                .map(JobTimer::schedule)
+                .toList();
+        return spec.schedule() instanceof PeriodicSchedule periodic ? spec.with(periodic.distinctFrom(earlier)) : spec;
+    }
+
+    /** Whether the job has a timer, or is switched off on purpose. */
+    boolean hasJob() {
+        return !timers.isEmpty() || former.isSwitchedOff();
+    }
+
+    /** The schedules with which this node adopts the job. */
+    List<Declared> declare(JobRecord record) {
+        Stream<Declared> own = timers.stream()
+                .filter(this::isRecorded)
+                .map(timer -> timer.declare(record, situation(timer, record), tenure.isColdStart()));
+        return Stream.concat(own, former.declare(record).stream())
+                .map(schedule -> policy.isKey() ? declareForKey(schedule, record) : schedule)
+                .toList();
+    }
+
+    /** The record can be removed while the adoption is on its way, or may have been removed while this node was cut off. */
+    private Declared declareForKey(Declared declared, JobRecord record) {
+        ScheduleRecord known = record.schedule(declared.key());
+        boolean isCron =
+                timers.stream().anyMatch(timer -> !timer.isCancelled() && timer.schedule() instanceof CronSchedule);
+        long cursor = declared.cursor();
+        if (known != null) {
+            cursor = known.cursor();
+        } else if (isCron && record.turn().token() == 0) {
+            cursor = Math.max(cursor, tenure.now() - policy.listMillis());
+        } else if (isCron) {
+            // A node with another list may have accounted for times of this schedule, and dropped it.
+            cursor = record.passedTimes().stream()
+                    .mapToLong(PassedTimes::last)
+                    .filter(last -> last <= tenure.now())
+                    .reduce(cursor, Math::max);
+        }
+        return new Declared(declared.key(), declared.cron(), cursor, false);
+    }
+
+    /** Moves a cursor past times that will not run. Returns whether a command was written. */
+    boolean adjust(JobRecord record) {
+        if (tenure.now() - MIN_CLAIM_WINDOW_MILLIS >= delayWriteBegunAt && tenure.gapEnd() <= delayWriteBegunAt) {
+            slowWriteEndedAt = tenure.now();
+            claimWindow = Math.min(slowWriteEndedAt - delayWriteBegunAt, MAX_CLAIM_WINDOW_MILLIS);
+        }
+        delayWriteBegunAt = Schedule.NEVER;
+        // If a write takes longer than the interval, each time would otherwise be passed over before it could be
+        // claimed.
+        boolean awaitsClaim = Math.abs(tenure.now() - slowWriteEndedAt) < claimWindow;
+        for (Other schedule : former.of(record)) {
+            Adjustment adjustment = former.adjustment(schedule, context(record, schedule.record()));
+            if (adjustment != null) {
+                advance(schedule.record(), FormerSchedules.nextTime(schedule), adjustment);
+                return true;
+            }
+        }
+        for (JobTimer timer : timers) {
+            ScheduleRecord schedule = record.schedule(timer.schedule().key());
+            if (schedule == null || timer.hasUnstarted()) {
+                continue;
+            }
+            Adjustment adjustment =
+                    timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
+            if (adjustment != null && !(awaitsClaim && recordsDelay(schedule, adjustment))) {
+                // During a run, a slow write delays no claim.
+                boolean delaysClaim = recordsDelay(schedule, adjustment) && !timer.isOccupied();
+                delayWriteBegunAt = delaysClaim ? tenure.now() : Schedule.NEVER;
+                advance(schedule, timer.schedule().nextTime(schedule), withTrueReason(adjustment));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether it skips or defers a time because a run is late. That recurs until a run is claimed. */
+    private static boolean recordsDelay(ScheduleRecord schedule, Adjustment adjustment) {
+        PassedTimes passed = adjustment.passed();
+        return passed == null
+                ? adjustment.cursor() == schedule.cursor()
+                : passed.reason() == PassedTimes.Reason.SCHEDULER_BUSY
+                        || passed.reason() == PassedTimes.Reason.PREVIOUS_RUN;
+    }
+
+    /** A schedule takes an unused time for a sign of a busy scheduler, but abandoned runs may have suspended the job. */
+    private Adjustment withTrueReason(Adjustment adjustment) {
+        PassedTimes passed = adjustment.passed();
+        if (passed == null
+                || passed.reason() != PassedTimes.Reason.SCHEDULER_BUSY
+                || runs.abandoned().size() < JobTimeouts.MAX_ABANDONED) {
+            return adjustment;
+        }
+        return new Adjustment(
+                adjustment.cursor(),
+                adjustment.deferredUntil(),
+                new PassedTimes(passed.first(), passed.last(), passed.count(), PassedTimes.Reason.PREVIOUS_RUN));
+    }
+
+    private void advance(ScheduleRecord schedule, long nextTime, Adjustment adjustment) {
+        long now = tenure.now();
+        JobCommand advance = new JobCommand.Advance(
+                writer.nextTurn(tenure.token()),
+                schedule.key(),
+                schedule.cursor(),
+                adjustment.cursor(),
+                adjustment.deferredUntil(),
+                adjustment.passed());
+        PassedTimes passed = adjustment.passed();
+        List<Notice> notices = new ArrayList<>();
+        if (passed != null) {
+            notices.add(new Notice.TimesPassed(passed, schedule.cron()));
+        } else if (nextTime != Schedule.NEVER
+                && adjustment.cursor() < schedule.cursor()
+                && nextTime - Schedule.CLOCK_TOLERANCE > Math.max(now, adjustment.cursor())) {
+            notices.add(new Notice.CursorCorrected(nextTime, now));
+        }
+        writer.write(advance, notices);
+    }
+
+    private Schedule.Context context(JobRecord record, ScheduleRecord schedule) {
+        return new Schedule.Context(
+                record,
+                () -> sharedTimes(record, schedule.key()),
+                this::undeclaredUntil,
+                pausedUntil(),
+                () -> step.view().lastStartBefore(tenure.gapEnd() - policy.gracePeriod()),
+                step.view().lastKeyStart(tenure.pid()),
+                policy.lockedElsewhere() ? otherLeaders.unservedUntil() : Schedule.LONG_AGO);
+    }
+
+    private SharedTimes sharedTimes(JobRecord record, String key) {
+        List<Other> others = new ArrayList<>(former.of(record));
+        for (JobTimer timer : timers) {
+            ScheduleRecord schedule = record.schedule(timer.schedule().key());
+            if (schedule != null && timer.schedule() instanceof CronSchedule cron) {
+                others.add(new Other(cron.times(), schedule, Schedule.NEVER));
+            }
+        }
+        others.removeIf(other -> other.record().key().equals(key));
+        return new SharedTimes(record, others);
+    }
+
+    /**
+     * For the time before this node started, the runs of other jobs show that the cluster had a leader. They say nothing about the
+     * holder of a name.
+     */
+    private long undeclaredUntil() {
+        long witnessed = policy.named()
+                ? Schedule.LONG_AGO
+                : step.view().lastStartBefore(tenure.gapEnd() - policy.gracePeriod()) - WITNESS_MARGIN_MILLIS;
+        return Math.max(witnessed, otherLeaders.lackedUntil());
+    }
+
+    /** What this timer could start now, without its turn. Reruns and requested runs wait until the job is idle. */
+    JobCommand.@Nullable Start nextStart(JobTimer timer, JobRecord record) {
+        if (timer.isOccupied() || timer.hasUnstarted() || timer.isCancelled()) {
+            return null;
+        }
+        if (policy.isKey() && !runs.isIdle()) {
+            // A run of the key's former schedule continues.
+            return null;
+        }
+        Turn unassigned = new Turn(0, 0);
+        RunRecord rerun = record.paused() ? null : record.pendingRerun();
+        if (timer == timers.get(0) && runs.isIdle()) {
+            if (rerun != null) {
+                Claim interrupted = rerun.claim();
+                Claim again = claim(timer, Trigger.RERUN, interrupted.scheduledAt(), interrupted.attempt() + 1);
+                return new JobCommand.Start(unassigned, again, 0, 0);
+            }
+            if (!record.requestedReruns().isEmpty()) {
+                long time = record.requestedReruns().get(0);
+                return new JobCommand.Start(unassigned, claim(timer, Trigger.MANUAL_RERUN, time, 1), 0, 0);
+            }
+            if (record.runRequested()) {
+                return new JobCommand.Start(unassigned, claim(timer, Trigger.MANUAL, manualTime(record), 1), 0, 0);
+            }
+        }
+        ScheduleRecord schedule = record.schedule(timer.schedule().key());
+        Due due = schedule == null || record.paused()
+                ? null
+                : timer.schedule().due(record, schedule, situation(timer, record));
+        return schedule == null || due == null
+                ? null
+                : new JobCommand.Start(
+                        unassigned, claim(timer, due.trigger(), due.time(), 1), schedule.cursor(), due.nextCursor());
+    }
+
+    /** A time identifies a run, so a requested run takes neither a whole second, which cron may use, nor the time of a past or a due run. */
+    private long manualTime(JobRecord record) {
+        return LongStream.iterate(tenure.now(), time -> time + 1)
+                .filter(time -> time % 1000 != 0
+                        && record.schedules().stream().noneMatch(schedule -> schedule.cursor() == time)
+                        && record.runs().stream().noneMatch(run -> run.claim().scheduledAt() == time))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    Claim claim(JobTimer timer, Trigger trigger, long time, int attempt) {
+        return new Claim(
+                timer.schedule().key(),
+                trigger,
+                time,
+                tenure.now(),
+                tenure.pid(),
+                attempt,
+                step.view().host());
+    }
+
+    Schedule.Situation situation(JobTimer timer, JobRecord record) {
+        return timer.situation(tenure, record, policy, unfinished.busyUntil(timer.schedule()));
+    }
+
+    boolean isRecorded(JobTimer timer) {
+        return timer.schedule().isRecorded() && step.view().hasRecords();
+    }
+}

@@ -1,0 +1,27 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import java.time.Duration;
+
+/**
+ * What the application has chosen for a job. All keys of a keyed job share one.
+ *
+ * @param named whether it runs on the holder of a name, and not on the cluster's leader
+ * @param timeout of each run, or zero for none
+ * @param lockedElsewhere whether the method has another library's lock, under which nodes without the job run it too
+ * @param listMillis for a key, the age up to which a list of keys counts as fresh; otherwise zero
+ */
+public record JobPolicy(
+        boolean named,
+        boolean catchUp,
+        boolean rerunInterrupted,
+        Duration timeout,
+        boolean waitForUnfinished,
+        boolean lockedElsewhere,
+        long gracePeriod,
+        long listMillis,
+        Times.Parser parser) {
+
+    public boolean isKey() {
+        return listMillis > 0;
+    }
+}

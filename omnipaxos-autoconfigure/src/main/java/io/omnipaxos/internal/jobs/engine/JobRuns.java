@@ -1,0 +1,227 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.leadership.LeaseState;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The runs of a job on this node, from their claim until the log has their result or their return. Each holds an admission for that
+ * long, so that a handover waits for it.
+ */
+final class JobRuns {
+
+    private static final int MAX_UNRECORDED = 10;
+
+    private final Step step;
+    private final JobWriter writer;
+    private final boolean rerunInterrupted;
+    private final List<ActiveRun> active = new ArrayList<>();
+    private final List<ActiveRun> abandoned = new ArrayList<>();
+    private final List<ActiveRun> unstarted = new ArrayList<>();
+    private final List<Finished> finished = new ArrayList<>();
+
+    /** The latest ended runs without a record. */
+    private final List<RunRecord> unrecorded = new ArrayList<>();
+
+    private record Finished(ActiveRun run, JobCommand.Finish command) {}
+
+    JobRuns(Step step, JobWriter writer, boolean rerunInterrupted) {
+        this.step = step;
+        this.writer = writer;
+        this.rerunInterrupted = rerunInterrupted;
+    }
+
+    void add(ActiveRun run) {
+        active.add(run);
+    }
+
+    /** The runs that are claimed, and neither over nor abandoned, the oldest first. */
+    List<ActiveRun> active() {
+        return List.copyOf(active);
+    }
+
+    /** The abandoned runs whose work continues. */
+    List<ActiveRun> abandoned() {
+        return List.copyOf(abandoned);
+    }
+
+    /** Returns the active or abandoned run, or null. */
+    @Nullable
+    ActiveRun find(RunRef ref) {
+        return Stream.concat(active.stream(), abandoned.stream())
+                .filter(run -> run.ref().equals(ref))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The runs that a later effect can concern. */
+    Set<RunRef> known() {
+        Set<RunRef> known = new HashSet<>();
+        for (List<ActiveRun> list : List.of(active, abandoned, unstarted)) {
+            list.forEach(run -> known.add(run.ref()));
+        }
+        finished.forEach(ended -> known.add(ended.run().ref()));
+        return known;
+    }
+
+    /** A queued {@code @Async} call does not count, because its executor may have discarded it. */
+    boolean isIdle() {
+        return active.isEmpty() || active.stream().allMatch(run -> run.state() == RunState.QUEUED);
+    }
+
+    /** Whether no run is in progress, apart from abandoned ones, and the log has every result and return. */
+    boolean isSettled() {
+        return active.isEmpty() && unstarted.isEmpty() && finished.isEmpty();
+    }
+
+    /** Whether any run needs to be followed, or its result or return to be written. */
+    boolean hasWork() {
+        return !isSettled() || !abandoned.isEmpty();
+    }
+
+    /** The leadership or the log has refused the run, so there is nothing to return. */
+    void refused(ActiveRun run) {
+        active.remove(run);
+    }
+
+    /** A handover does not wait for queued calls. The next leader runs their times. */
+    void withdrawQueued(JobLeadership tenure) {
+        for (ActiveRun run : active) {
+            if (run.state() == RunState.QUEUED && !tenure.admits(run.token())) {
+                step.change(run, Effect.Action.WITHDRAW_QUEUED);
+            }
+        }
+    }
+
+    /** The method was not called, so the time goes back to the schedule. */
+    void returned(ActiveRun run) {
+        active.remove(run);
+        if (run.isRecorded()) {
+            unstarted.add(run);
+        } else {
+            step.change(run, Effect.Action.RELEASE);
+        }
+    }
+
+    /** Follows a run that has ended or was abandoned. The latter is reported again when its work ends. */
+    void ended(ActiveRun run, RunStatus.Result result, Duration elapsed) {
+        int position = active.indexOf(run);
+        if (position >= 0) {
+            if (run.state() == RunState.ABANDONED) {
+                abandoned.add(run);
+            } else if (result.admitted()) {
+                // An executor does not report that it has discarded a task.
+                active.stream()
+                        .limit(position)
+                        .filter(earlier -> earlier.state() == RunState.QUEUED)
+                        .forEach(earlier -> step.change(earlier, Effect.Action.FAIL_QUEUED));
+            }
+            active.remove(position);
+            record(run, result, elapsed.toMillis());
+        }
+        if (!run.isWorking() && abandoned.remove(run)) {
+            step.emit(new Notice.AbandonedRunEnded(run.ref(), elapsed));
+        }
+    }
+
+    private void record(ActiveRun run, RunStatus.Result result, long millis) {
+        Outcome outcome = result.facts()
+                .and(isUndisturbed(run) ? RunFacts.Stop.NONE : RunFacts.Stop.GRANT_ENDED)
+                .outcome();
+        RunRecord ended = RunRecord.running(run.id(), run.claim()).ended(outcome, millis, result.error(), false);
+        step.emit(new Notice.RunEnded(
+                run.ref(), ended, step.view().record().turn().token() > run.token()));
+        if (run.isRecorded()) {
+            finish(run, outcome, millis, result.error());
+        } else {
+            remember(ended);
+            step.change(run, Effect.Action.RELEASE);
+        }
+    }
+
+    /** An outage is the likely cause of an exception during it, so a job that repeats interrupted runs repeats this one. */
+    private boolean isUndisturbed(ActiveRun run) {
+        LeaseState lease = step.view().leaseState(run.token());
+        return lease == LeaseState.HELD || (lease == LeaseState.SUSPENDED && !rerunInterrupted);
+    }
+
+    private void finish(ActiveRun run, Outcome outcome, long millis, @Nullable String error) {
+        finished.add(new Finished(run, new JobCommand.Finish(run.id(), outcome, millis, error, rerunInterrupted)));
+    }
+
+    private void remember(RunRecord run) {
+        unrecorded.add(run);
+        if (unrecorded.size() > MAX_UNRECORDED) {
+            boolean oldestIsLastFailure = unrecorded.get(0).outcome().isFailure()
+                    && unrecorded.stream()
+                            .skip(1)
+                            .noneMatch(later -> later.outcome().isFailure());
+            unrecorded.remove(oldestIsLastFailure ? 1 : 0);
+        }
+    }
+
+    /** Returns whether there was a claim to return. */
+    boolean writeReturn() {
+        if (unstarted.isEmpty()) {
+            return false;
+        }
+        ActiveRun run = unstarted.get(0);
+        writer.write(
+                new JobCommand.Return(
+                        writer.nextTurn(run.token()), run.id(), run.ref().previousCursor()),
+                List.of());
+        return true;
+    }
+
+    void returnWritten(Input.Written result) {
+        if (result == Input.Written.UNKNOWN) {
+            return;
+        }
+        ActiveRun run = unstarted.remove(0);
+        step.change(run, Effect.Action.RELEASE);
+        if (result == Input.Written.REFUSED) {
+            // Another leadership has adopted the job, and waits for a result.
+            finish(run, Outcome.INTERRUPTED, 0, null);
+        }
+    }
+
+    /** Returns whether there was a result to report. */
+    boolean writeResult() {
+        if (finished.isEmpty()) {
+            return false;
+        }
+        writer.write(finished.get(0).command(), List.of());
+        return true;
+    }
+
+    void resultWritten(Input.Written result) {
+        if (result != Input.Written.UNKNOWN) {
+            step.change(finished.remove(0).run(), Effect.Action.RELEASE);
+        }
+    }
+
+    /** Lets a handover continue without the returns and results that are not written yet. */
+    void releaseUnwritten() {
+        unstarted.forEach(run -> step.change(run, Effect.Action.RELEASE));
+        finished.forEach(ended -> step.change(ended.run(), Effect.Action.RELEASE));
+    }
+
+    /** The ended and the current runs that the log does not have. Those of an earlier leadership say nothing about the job today. */
+    List<RunRecord> unrecorded(long token) {
+        return Stream.concat(
+                        unrecorded.stream().filter(run -> run.id().token() == token),
+                        active.stream()
+                                .filter(run -> !run.isRecorded())
+                                .map(run -> RunRecord.running(run.id(), run.claim())))
+                .toList();
+    }
+}

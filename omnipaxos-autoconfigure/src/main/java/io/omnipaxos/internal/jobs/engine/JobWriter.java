@@ -1,0 +1,78 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.Turn;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Appends the commands of one job, one at a time, so that each is based on the result of the last. */
+final class JobWriter {
+
+    private final Step step;
+    private long sequence;
+    private @Nullable JobCommand pending;
+    private List<Notice> ifAccepted = List.of();
+    private boolean failing;
+
+    JobWriter(Step step, DormantJob past) {
+        this.step = step;
+        this.sequence = past.sequence;
+    }
+
+    /** Returns false if a write is in progress or has failed. */
+    boolean save(DormantJob past) {
+        past.sequence = sequence;
+        return !isBusy() && !failing;
+    }
+
+    boolean isBusy() {
+        return pending != null;
+    }
+
+    /** Whether the last command that has ended was not confirmed by the log. */
+    boolean isFailing() {
+        return failing;
+    }
+
+    Turn nextTurn(long token) {
+        return new Turn(token, ++sequence);
+    }
+
+    /** Whether this writer has reached the sequence of a turn. */
+    boolean hasIssued(Turn turn) {
+        return turn.sequence() <= sequence;
+    }
+
+    /** @param notices emitted if the log accepts the command */
+    void write(JobCommand command, List<Notice> notices) {
+        pending = command;
+        ifAccepted = notices;
+        send();
+    }
+
+    /** Keeps other commands back until this one is sent or dropped. */
+    void reserve(JobCommand command) {
+        pending = command;
+        ifAccepted = List.of();
+    }
+
+    void send() {
+        step.emit(new Effect.Append(Objects.requireNonNull(pending)));
+    }
+
+    void drop() {
+        pending = null;
+    }
+
+    /** Returns the command that has ended. */
+    JobCommand written(Input.Written result) {
+        JobCommand command = Objects.requireNonNull(pending);
+        pending = null;
+        failing = result == Input.Written.UNKNOWN;
+        if (result == Input.Written.ACCEPTED) {
+            ifAccepted.forEach(step::emit);
+        }
+        return command;
+    }
+}

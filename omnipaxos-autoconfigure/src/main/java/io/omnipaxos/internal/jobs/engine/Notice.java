@@ -1,0 +1,66 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import java.time.Duration;
+
+/** What a job tells operators through the log, the meters and events. */
+public sealed interface Notice extends Effect {
+
+    // Times
+
+    /** Spring's timer has fired on a node that does not lead. */
+    record CallSkipped() implements Notice {}
+
+    record TimesPassed(PassedTimes times, boolean cron) implements Notice {}
+
+    /** A wrong clock had put the next time far into the future. */
+    record CursorCorrected(long wasDue, long now) implements Notice {}
+
+    // Runs
+
+    /**
+     * A run of this node has its outcome.
+     *
+     * @param alreadyRecorded whether a later leader has already recorded the run as interrupted
+     */
+    record RunEnded(RunRef run, RunRecord result, boolean alreadyRecorded) implements Notice {}
+
+    /** An adoption has recorded the run of a former leadership as interrupted. */
+    record RunInterrupted(Claim claim) implements Notice {}
+
+    /**
+     * A run is told to stop.
+     *
+     * @param mayBeBlocked whether an abandoned run is still at work
+     */
+    record RunStopped(RunRef run, Outcome reason, boolean mayBeBlocked) implements Notice {}
+
+    record RunOutlivesToken(RunRef run, boolean interrupted) implements Notice {}
+
+    record RunAbandoned(RunRef run) implements Notice {}
+
+    record AbandonedRunEnded(RunRef run, Duration elapsed) implements Notice {}
+
+    record TooManyAbandoned(int runs) implements Notice {}
+
+    /**
+     * The job waits for the run of a former leadership.
+     *
+     * @param until when the wait ends at the latest, or {@link Schedule#NEVER}
+     */
+    record WaitsForRun(Claim claim, long until) implements Notice {}
+
+    // Other leaders
+
+    record NeedsHigherToken(long token, long above) implements Notice {}
+
+    record SwitchedOffOnLeader() implements Notice {}
+
+    record ZonesDiffer(String own, String other) implements Notice {}
+
+    /** The step has failed, and is repeated with the next tick. */
+    record Defect(RuntimeException failure) implements Notice {}
+}

@@ -1,0 +1,151 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import static io.omnipaxos.internal.jobs.engine.Schedule.NEVER;
+
+import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.ScheduleRecord;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Compares a job on this node with what other leaders make of it: they may lack it, have switched it off, or use another time zone.
+ */
+final class OtherLeaders {
+
+    /** A leader that has the job adopts it within this time. */
+    private static final long ADOPTION_MILLIS = 10_000;
+
+    /** For how long the holder of the job's name may leave the job out before this node asks for the name. */
+    private static final long NAME_REQUEST_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    /** For how long nodes may disagree on whether the job is switched off, as they do in a rolling update. */
+    private static final long ROLLOUT_MILLIS = Duration.ofMinutes(10).toMillis();
+
+    private final Step step;
+    private final JobPolicy policy;
+    private final List<JobTimer> timers;
+
+    private boolean prefersName;
+    private long lackedSince;
+    private long lackedUntil;
+    private long unservedUntil = NEVER;
+    private long switchedOffSince = NEVER;
+    private boolean warnedOfSwitch;
+    private long comparedToken;
+    private boolean warnedOfZone;
+
+    OtherLeaders(Step step, JobPolicy policy, List<JobTimer> timers, DormantJob past) {
+        this.step = step;
+        this.policy = policy;
+        this.timers = timers;
+        this.lackedSince = past.lackedSince;
+        this.lackedUntil = past.lackedUntil;
+    }
+
+    void save(DormantJob past) {
+        past.lackedSince = lackedSince;
+        past.lackedUntil = lackedUntil;
+    }
+
+    /** @param waits whether the leader waits for an unfinished run, and therefore has not adopted the job */
+    void observe(JobRecord record, boolean waits) {
+        View view = step.view();
+        long now = view.now();
+        if (unservedUntil > now || lackedSince != NEVER) {
+            unservedUntil = now;
+        }
+        if (timers.isEmpty()) {
+            if (view.isLeader()) {
+                lackedUntil = now;
+            }
+            return;
+        }
+        compareZones(record);
+        Leader leader = view.isLeader() ? null : view.leader();
+        boolean adopted = leader != null && hasAdopted(leader, record);
+        boolean hasRecord = view.hasRecords()
+                && timers.stream().anyMatch(timer -> timer.schedule().isRecorded());
+        boolean lacks = leader != null
+                && hasRecord
+                && !waits
+                && (!adopted || record.schedules().isEmpty());
+        lackedSince = lacks ? Math.min(lackedSince, now) : NEVER;
+        if (now - lackedSince >= ADOPTION_MILLIS) {
+            lackedUntil = now;
+        }
+        switchedOffSince = adopted && isSwitchedOff(record) ? Math.min(switchedOffSince, now) : NEVER;
+        if (policy.named()
+                && !policy.isKey()
+                && !prefersName
+                && now - Math.min(lackedSince, switchedOffSince) >= NAME_REQUEST_MILLIS) {
+            prefersName = true;
+            step.emit(new Effect.PreferName());
+        }
+        boolean disagrees = now - switchedOffSince >= ROLLOUT_MILLIS;
+        if (disagrees && !warnedOfSwitch) {
+            step.emit(new Notice.SwitchedOffOnLeader());
+        }
+        warnedOfSwitch = disagrees;
+    }
+
+    /** Whether the leader lacks the job or has switched it off, so that the time since then matters. */
+    boolean isComparing() {
+        return lackedSince != NEVER || switchedOffSince != NEVER;
+    }
+
+    /** Until when this node has seen a leader, possibly itself, that lacked the job. */
+    long lackedUntil() {
+        return lackedUntil;
+    }
+
+    /** Until when nodes without the job may have run the method: before this node started, and under a leader that lacked the job. */
+    long unservedUntil() {
+        return unservedUntil == NEVER ? step.view().now() : unservedUntil;
+    }
+
+    /** Since when the leader has switched off a schedule, or {@link Schedule#NEVER}. */
+    long switchedOffSince(Schedule schedule, JobRecord record) {
+        return isSwitchedOff(schedule, record) ? switchedOffSince : NEVER;
+    }
+
+    /** A leader that has the job adopts its record at once. The ballot of a name carries the token of its holder. */
+    boolean hasAdopted(Leader leader, JobRecord record) {
+        long token = policy.named() ? leader.ballot().n() : step.view().clusterToken();
+        return record.turn().token() >= Math.max(1, token);
+    }
+
+    private boolean isSwitchedOff(JobRecord record) {
+        return timers.stream().anyMatch(timer -> isSwitchedOff(timer.schedule(), record));
+    }
+
+    /** The marker is an entry beside that of the schedule. */
+    private static boolean isSwitchedOff(Schedule schedule, JobRecord record) {
+        return record.schedules().size() > 1 && record.schedule(FormerSchedules.offMarker(schedule.key())) != null;
+    }
+
+    /** Only a schedule in the default zone is compared, because a stated zone changes on purpose. */
+    private void compareZones(JobRecord record) {
+        if (warnedOfZone || policy.isKey() || comparedToken == record.turn().token()) {
+            return;
+        }
+        comparedToken = record.turn().token();
+        for (JobTimer timer : timers) {
+            if (timer.schedule() instanceof CronSchedule own
+                    && own.times().zone().equals(timer.spec().defaultZone())
+                    && record.schedule(own.key()) == null) {
+                record.schedules().forEach(other -> compareZone(own.times(), other));
+            }
+        }
+    }
+
+    private void compareZone(CronTimes own, ScheduleRecord record) {
+        CronTimes other = CronTimes.ofKey(record.key(), DaylightSaving.SPRING, policy.parser());
+        boolean isOwn = timers.stream().anyMatch(timer -> timer.schedule().key().equals(record.key()));
+        if (other != null && !isOwn && own.differsOnlyInZone(other)) {
+            warnedOfZone = true;
+            step.emit(new Notice.ZonesDiffer(own.zoneName(), other.zoneName()));
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import java.time.ZoneId;
+
+/**
+ * One schedule of a job, and how its scheduler behaves.
+ *
+ * @param asynchronous whether a call only submits the method to an executor
+ * @param overlaps whether the scheduler starts a run while the previous one continues
+ * @param restarts whether a period begins anew when the whole application has started
+ * @param defaultZone of the scheduler's clock
+ */
+public record TimerSpec(
+        Schedule schedule, boolean asynchronous, boolean overlaps, boolean restarts, ZoneId defaultZone) {
+
+    TimerSpec with(Schedule other) {
+        return new TimerSpec(other, asynchronous, overlaps, restarts, defaultZone);
+    }
+}

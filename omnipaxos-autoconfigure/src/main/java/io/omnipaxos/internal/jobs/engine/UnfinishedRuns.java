@@ -1,0 +1,242 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.Turn;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a job waits for a run whose token has ended. It waits:
+ *
+ * <ul>
+ *   <li>while the run is at work on this node, or its node appends {@linkplain JobCommand.Start#signOfLife signs of life}. That node
+ *       also applies the timeout and a cancellation;
+ *   <li>briefly for the first sign of life, if the run's node is in contact;
+ *   <li>with {@code waitForUnfinished}, until the run's timeout or its cancellation.
+ * </ul>
+ *
+ * <p>A leader does not adopt the job while it waits, so the run stays in progress in the record. If it has adopted the job before the
+ * run's node returned, it starts no further run.
+ */
+final class UnfinishedRuns {
+
+    private static final long SIGN_INTERVAL_MILLIS = 1000;
+
+    /** A run is no longer known to be alive after this many intervals without a sign of life, in which the log was available. */
+    private static final int SILENT_INTERVALS = 5;
+
+    private static final long SILENCE_MILLIS = SILENT_INTERVALS * SIGN_INTERVAL_MILLIS;
+
+    private final Step step;
+    private final JobPolicy policy;
+    private final JobLeadership tenure;
+    private final JobRuns runs;
+
+    /** The latest sign of life of each run. */
+    private final Map<Turn, Sign> signs = new LinkedHashMap<>();
+
+    private final Set<Turn> awaited = new HashSet<>();
+
+    /** Until when each schedule is known to have been occupied by such a run. */
+    private final Map<String, Long> ends = new HashMap<>();
+
+    private long signedAt = Schedule.LONG_AGO;
+
+    private final class Sign {
+
+        final RunRecord run;
+        final long at;
+
+        private long checkedAt;
+        private int silentIntervals;
+        private boolean reading;
+
+        Sign(RunRecord run, long at) {
+            this.run = run;
+            this.at = at;
+            this.checkedAt = at;
+        }
+
+        /** No sign can arrive during an outage, which a lease may outlast. So only a read of the log shows that there was none. */
+        void check(long now) {
+            if (!reading && Math.abs(now - checkedAt) >= SIGN_INTERVAL_MILLIS) {
+                reading = true;
+                step.emit(new Effect.ReadLog(run.id(), at));
+            }
+        }
+
+        void checked(boolean available, long now) {
+            silentIntervals = available ? silentIntervals + 1 : 0;
+            checkedAt = now;
+            reading = false;
+        }
+    }
+
+    UnfinishedRuns(Step step, JobPolicy policy, JobLeadership tenure, JobRuns runs) {
+        this.step = step;
+        this.policy = policy;
+        this.tenure = tenure;
+        this.runs = runs;
+    }
+
+    void signOfLife(RunRecord run, long at) {
+        signs.put(run.id(), new Sign(run, at));
+    }
+
+    void logRead(Effect.ReadLog request, boolean available) {
+        Sign sign = signs.get(request.run());
+        if (sign != null && sign.reading && sign.at == request.signedAt()) {
+            sign.checked(available, step.view().now());
+        }
+    }
+
+    /** Whether no run of a former leadership affects the next decisions. */
+    boolean isIdle() {
+        return signs.isEmpty() && awaited.isEmpty() && ends.isEmpty();
+    }
+
+    /** Called with each step of the job. */
+    void follow(JobRecord record) {
+        long now = tenure.now();
+        if (Math.abs(now - signedAt) >= SIGN_INTERVAL_MILLIS
+                && !runs.isSettled()
+                && step.view().hasRecords()) {
+            for (RunRecord run : livingHere().toList()) {
+                signedAt = now;
+                step.emit(new Effect.Announce(JobCommand.Start.signOfLife(run)));
+            }
+        }
+        signs.values().removeIf(sign -> isReported(sign.run, record) || sign.silentIntervals >= SILENT_INTERVALS);
+        for (Sign sign : signs.values()) {
+            sign.check(now);
+            // An earlier one may be old: an outage delays commands, and a node that starts applies past ones.
+            if (tenure.isAdmitting() && sign.at - tenure.admittingSince() >= SILENCE_MILLIS) {
+                occupied(sign.run, sign.at);
+            }
+        }
+        for (RunRecord run : record.runs()) {
+            if (!isUnreported(run) && awaited.contains(run.id())) {
+                occupied(run, Math.min(now, run.claim().startedAt() + run.durationMillis()));
+            }
+        }
+        List<RunRecord> present = tenure.isAdmitting() ? awaited(record, now) : List.of();
+        if (present.isEmpty()) {
+            awaited.clear();
+            return;
+        }
+        present.stream()
+                .filter(run -> awaited.add(run.id()))
+                .forEach(run -> step.emit(new Notice.WaitsForRun(
+                        run.claim(), policy.waitForUnfinished() ? deadline(run) : Schedule.NEVER)));
+        awaited.retainAll(present.stream().map(RunRecord::id).toList());
+    }
+
+    private void occupied(RunRecord run, long until) {
+        if (run.claim().isScheduled()) {
+            ends.merge(
+                    run.claim().schedule(),
+                    until,
+                    (known, next) -> known > tenure.now() ? next : Math.max(known, next));
+        }
+    }
+
+    /** Whether the job must keep taking steps, to notice that the signs of life have ended. */
+    boolean hasSigns() {
+        return !signs.isEmpty();
+    }
+
+    /** Whether the job's leader must neither adopt it nor start a run. */
+    boolean holdBack(JobRecord record) {
+        return !awaited(record, tenure.now()).isEmpty();
+    }
+
+    /** Until when an awaited run has occupied a schedule, or {@link Schedule#LONG_AGO}. */
+    long busyUntil(Schedule schedule) {
+        return ends.getOrDefault(schedule.key(), Schedule.LONG_AGO);
+    }
+
+    /** Returns the wait as any node sees it, or null. */
+    Assessment.@Nullable Wait describe(JobRecord record) {
+        View view = step.view();
+        return awaited(record, view.now()).stream()
+                .filter(run -> view.leader() != null
+                        && !view.isLive(
+                                run.id().token(),
+                                holder -> holder == run.claim().node()))
+                .findFirst()
+                .map(run -> new Assessment.Wait(
+                        run.claim(),
+                        living(record).contains(run),
+                        policy.timeout().isZero() ? Schedule.NEVER : deadline(run)))
+                .orElse(null);
+    }
+
+    /** The runs that are known to be at work although their token has ended. The record may have them as interrupted, or not at all. */
+    List<RunRecord> living(JobRecord record) {
+        if (signs.isEmpty() && runs.isSettled()) {
+            return List.of();
+        }
+        Stream<RunRecord> elsewhere = signs.values().stream()
+                .map(sign -> sign.run)
+                .filter(run -> run.claim().node() != tenure.pid());
+        return Stream.concat(livingHere(), elsewhere)
+                .filter(run -> !isReported(run, record))
+                .toList();
+    }
+
+    private static boolean isReported(RunRecord living, JobRecord record) {
+        return record.runs().stream().anyMatch(run -> run.id().equals(living.id()) && !isUnreported(run));
+    }
+
+    private Stream<RunRecord> livingHere() {
+        return runs.active().stream()
+                .filter(run -> tenure.hasEnded(run.id().token()) && run.isWorking())
+                .map(run -> RunRecord.running(run.id(), run.claim()));
+    }
+
+    private List<RunRecord> awaited(JobRecord record, long now) {
+        List<RunRecord> found = new ArrayList<>(living(record));
+        for (RunRecord run : record.runs()) {
+            if (mayBeAlive(run, now)) {
+                found.add(run);
+            }
+        }
+        return found;
+    }
+
+    private boolean mayBeAlive(RunRecord run, long now) {
+        if (!run.isRunning()
+                || run.cancelRequested()
+                || (run.id().token() == tenure.token() && run.claim().node() == tenure.pid())) {
+            return false;
+        }
+        if (policy.waitForUnfinished() && now < deadline(run)) {
+            return true;
+        }
+        return tenure.isAdmitting()
+                && Math.abs(now - tenure.admittingSince()) < SILENCE_MILLIS
+                && step.view().isInContact(run.claim().node());
+    }
+
+    /** A clock that was ahead at the start of the run cannot extend the wait beyond one timeout. */
+    private long deadline(RunRecord run) {
+        long start = run.claim().startedAt();
+        return (tenure.isAdmitting() ? Math.min(start, tenure.admittingSince()) : start)
+                + OverdueRule.millis(policy.timeout());
+    }
+
+    /** An adoption records all unfinished runs as interrupted, without a duration. */
+    static boolean isUnreported(RunRecord run) {
+        return run.isRunning() || (run.outcome() == Outcome.INTERRUPTED && run.durationMillis() < 0);
+    }
+}

@@ -1,0 +1,99 @@
+package io.omnipaxos.internal.jobs.engine;
+
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.LeaseState;
+import io.omnipaxos.service.job.JobRecord;
+import java.time.Duration;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** What a job reads during one step. It cannot change anything through this. */
+public interface View {
+
+    /**
+     * A pause of the process or a jump of the clock: the time between two readings that nothing has watched. It ends before its start
+     * if the clock was set back.
+     */
+    record Gap(long number, long start, long end) {
+        public static final Gap NONE = new Gap(0, Schedule.LONG_AGO, Schedule.LONG_AGO);
+    }
+
+    /** The token with which this node admits work. */
+    record Grant(long token, long pid) {}
+
+    // Clocks
+
+    /** The wall clock, which is the same throughout the step. */
+    long now();
+
+    /** The monotonic clock. */
+    long nanos();
+
+    /** The latest gap before {@link #now}. */
+    Gap gap();
+
+    // The log
+
+    /** The job's record, which is the same throughout the step. That of a key is paused while its keyed job is. */
+    JobRecord record();
+
+    /** Whether the cluster's feature level has run records. */
+    boolean hasRecords();
+
+    /** Whether a leader also adopts jobs without recorded runs, so that other nodes see that it has them. Release 0.3.0 does not. */
+    boolean adoptsAllJobs();
+
+    /** Whether it has run records, or jobs no longer wait for the first feature level of a new cluster. */
+    boolean isLevelSettled();
+
+    /** When a run of any job last started before a time. For a key, only the keys of its job count. */
+    long lastStartBefore(long time);
+
+    // The job's leadership
+
+    /** Whether this node admits work. */
+    boolean isLeader();
+
+    @Nullable
+    Leader leader();
+
+    /** Returns null unless this node admits work. */
+    @Nullable
+    Grant grant();
+
+    LeaseState leaseState(long token);
+
+    Duration drainTimeout();
+
+    /** Whether ending the token now would disturb no running work. */
+    boolean isLeadershipIdle();
+
+    // The cluster
+
+    /** The name of this node. */
+    String host();
+
+    /** The newest token of the cluster's leadership. */
+    long clusterToken();
+
+    /**
+     * Whether a token still belongs to the cluster's leader or to the holder of a name.
+     *
+     * @param holders the nodes that can have the token; a name and the cluster's leader can have the same number
+     */
+    boolean isLive(long token, LongPredicate holders);
+
+    /** Whether another node responds at present. */
+    boolean isInContact(long pid);
+
+    // The keyed job of a key
+
+    /** Whether this node's list of keys is recent enough to adopt the record and start runs. */
+    boolean isListed();
+
+    /** When the latest pause of all keys ended. */
+    long keysPausedUntil();
+
+    /** When a node last started a run of any key. */
+    long lastKeyStart(long pid);
+}

@@ -1,0 +1,83 @@
+package io.omnipaxos.internal.jobs.keys;
+
+import io.omnipaxos.service.job.JobRecord;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the keys that a node serves from a list that is too long. Keys with a past continue. The others follow in the order in which
+ * they are due, so that due instants are worked off, which shortens the list.
+ *
+ * @param configured the property {@code max-keys}
+ */
+public record KeyLimit(int configured, long heapBytes) {
+
+    /** A key takes 6 kB when it is new, and up to twice as much with a full history. */
+    private static final long KEY_BYTES = 10 << 10;
+
+    /** The heap of a small application without keys. */
+    private static final long BASE_BYTES = 48 << 20;
+
+    /**
+     * @param retained keys beyond the limit whose records must stay, because their times would otherwise run again
+     * @param excess what an operator is told, or null if all keys are served
+     */
+    record Selection(
+            List<ListedKey> served,
+            List<String> retained,
+            @Nullable String excess) {}
+
+    private record Ranked(ListedKey key, long due) {
+        String text() {
+            return key.key();
+        }
+
+        boolean hasPast() {
+            return due == Long.MIN_VALUE;
+        }
+    }
+
+    public int keys() {
+        return (int) Math.min(configured, Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / KEY_BYTES);
+    }
+
+    Selection select(List<ListedKey> listed, Function<String, JobRecord> records, long now) {
+        int limit = keys();
+        if (listed.size() <= limit) {
+            return new Selection(listed, List.of(), null);
+        }
+        List<Ranked> ranked = new ArrayList<>(listed.size());
+        for (ListedKey key : listed) {
+            ranked.add(new Ranked(key, due(key, records.apply(key.key()), now)));
+        }
+        ranked.sort(Comparator.comparingLong(Ranked::due).thenComparing(Ranked::text));
+        return new Selection(
+                ranked.stream().limit(limit).map(Ranked::key).toList(),
+                ranked.stream()
+                        .skip(limit)
+                        .filter(Ranked::hasPast)
+                        .map(Ranked::text)
+                        .toList(),
+                describe(listed.size()));
+    }
+
+    /** An instant that has not started loses nothing with its record. */
+    private static long due(ListedKey key, JobRecord record, long now) {
+        if (key.value() instanceof Instant instant && record.totals().started() == 0 && !record.paused()) {
+            return instant.getEpochSecond();
+        }
+        return record.isEmpty() ? now / 1000 : Long.MIN_VALUE;
+    }
+
+    public String describe(int listed) {
+        String cause = keys() < configured
+                ? "a heap of " + (heapBytes >> 20) + " MB holds only " + keys()
+                        + ", which is less than omnipaxos.scheduling.max-keys. List fewer keys, or increase the heap with -Xmx"
+                : "omnipaxos.scheduling.max-keys is " + configured + ". List fewer keys, or raise the limit";
+        return "The key supplier returned " + listed + " keys, but " + cause;
+    }
+}

@@ -1,0 +1,18 @@
+package io.omnipaxos.internal.jobs.keys;
+
+import io.omnipaxos.spring.scheduling.KeyedJobOptions;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The values of a {@link KeyedJobOptions}. */
+public record KeyedOptions(
+        int concurrency,
+        Duration refreshInterval,
+        @Nullable Duration timeout,
+        boolean catchUp,
+        boolean rerunInterrupted,
+        boolean waitForUnfinished,
+        boolean fenced,
+        boolean transactional,
+        @Nullable BiConsumer<String, Runnable> around) {}

@@ -1,0 +1,285 @@
+package io.omnipaxos.internal.jobs.launch;
+
+import io.omnipaxos.internal.jobs.NodeJobs;
+import io.omnipaxos.internal.jobs.engine.CronSchedule;
+import io.omnipaxos.internal.jobs.engine.PeriodicSchedule;
+import io.omnipaxos.internal.jobs.engine.RequestOnlySchedule;
+import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.engine.TimerSpec;
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.internal.jobs.runtime.JobTask;
+import io.omnipaxos.internal.jobs.runtime.JobWork;
+import io.omnipaxos.internal.jobs.runtime.SpringTimes;
+import io.omnipaxos.internal.jobs.runtime.TimerBinding;
+import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.timers.Timers;
+import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.lang.reflect.Method;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.FixedRateTask;
+import org.springframework.scheduling.config.IntervalTask;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.config.TaskSchedulerRouter;
+
+/**
+ * Lets the timers of jobs fire a {@link TimerBinding} instead of the method. The tasks themselves stay as Spring created them, so the
+ * {@code scheduledtasks} endpoint and code that runs a task directly are unaffected.
+ */
+public final class JobRegistrar extends ScheduledTaskRegistrar {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    /** Jobs that Spring registers before it has a scheduler. */
+    private final IdentityHashMap<Task, Declaration> pending = new IdentityHashMap<>();
+
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<@Nullable Declaration> declaring = new ThreadLocal<>();
+
+    private @Nullable BeanFactory beanFactory;
+
+    /**
+     * A method that is a job.
+     *
+     * @param zone of a cron expression; null for that of the scheduler's clock
+     */
+    public record Declaration(
+            JobOptions options, Method method, @Nullable ZoneId zone, boolean asynchronous) {}
+
+    public void setBeanFactory(BeanFactory beanFactory) {
+        this.beanFactory = beanFactory;
+    }
+
+    /** Runs Spring's registration of one annotation, whose task is a job unless the declaration is null. */
+    public void declare(@Nullable Declaration declaration, Runnable registration) {
+        declaring.set(declaration);
+        try {
+            registration.run();
+        } finally {
+            declaring.remove();
+        }
+    }
+
+    @Override
+    public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
+        return schedule(task, () -> super.scheduleCronTask(task));
+    }
+
+    @Override
+    public @Nullable ScheduledTask scheduleFixedRateTask(FixedRateTask task) {
+        return schedule(task, () -> super.scheduleFixedRateTask(task));
+    }
+
+    @Override
+    public @Nullable ScheduledTask scheduleFixedDelayTask(FixedDelayTask task) {
+        return schedule(task, () -> super.scheduleFixedDelayTask(task));
+    }
+
+    private @Nullable ScheduledTask schedule(Task task, Supplier<@Nullable ScheduledTask> registration) {
+        Declaration declared = declaring.get();
+        declaring.remove();
+        Declaration declaration;
+        synchronized (this) {
+            declaration = declared == null ? pending.remove(task) : declared;
+            if (declaration != null && getScheduler() == null) {
+                pending.put(task, declaration);
+                return registration.get();
+            }
+        }
+        if (declaration == null) {
+            return registration.get();
+        }
+        // Outside the lock, because it may create beans.
+        BeanFactory beans = Objects.requireNonNull(beanFactory);
+        NodeJobs jobs = NodeJobs.in(beans);
+        Timers timers =
+                beans.getBeanProvider(Timers.class).getIfUnique(() -> new Timers(true, DaylightSaving.METHOD, false));
+        Timer timer = jobs == null ? null : add(jobs, task, declaration, timers, declared == null);
+        Trigger adjusted = task instanceof CronTask cron
+                ? AdjustedCronTrigger.of(cron.getExpression(), declaration.zone(), timers.daylightSaving())
+                : null;
+        if (timer == null && adjusted == null) {
+            return registration.get();
+        }
+        synchronized (this) {
+            TaskScheduler scheduler = Objects.requireNonNull(getScheduler());
+            setTaskScheduler(new Redirecting(scheduler, task.getRunnable(), timer, adjusted));
+            try {
+                return registration.get();
+            } finally {
+                setTaskScheduler(scheduler);
+            }
+        }
+    }
+
+    /**
+     * Spring's timer of a job.
+     *
+     * @param timekeeper where it runs
+     * @param trigger what it runs
+     */
+    private record Timer(TimerBinding binding, TaskScheduler timekeeper, Runnable trigger) {}
+
+    private Timer add(NodeJobs jobs, Task task, Declaration declaration, Timers timers, boolean atStartup) {
+        TaskScheduler scheduler;
+        synchronized (this) {
+            scheduler = Objects.requireNonNull(getScheduler());
+        }
+        TaskScheduler target = scheduler instanceof TaskSchedulerRouter
+                ? new Routing(Objects.requireNonNull(beanFactory)).targetOf(task.getRunnable())
+                : scheduler;
+        boolean overlaps = target instanceof SimpleAsyncTaskScheduler && !(task instanceof FixedDelayTask);
+        // A mock has no clock.
+        Clock clock = Objects.requireNonNullElseGet(target.getClock(), Clock::systemDefaultZone);
+        Schedule schedule = task instanceof IntervalTask interval
+                ? new PeriodicSchedule(
+                        task instanceof FixedDelayTask,
+                        interval.getIntervalDuration(),
+                        interval.getInitialDelayDuration())
+                : new CronSchedule(
+                        ((CronTask) task).getExpression(),
+                        Objects.requireNonNullElse(declaration.zone(), clock.getZone()),
+                        timers.daylightSaving(),
+                        overlaps,
+                        SpringTimes.PARSER);
+        if (declaration.options().waitForUnfinished() && !schedule.isRecorded()) {
+            throw new OmniPaxosStartupException(List.of(new StartupFault(
+                    "The job " + declaration.options().name() + " has waitForUnfinished, but runs of a period under ten"
+                            + " seconds are not recorded.",
+                    "Use a period of at least ten seconds, or a cron expression such as \"*/5 * * * * *\".")));
+        }
+        SchedulerThreads threads = new SchedulerThreads(target);
+        threads.start();
+        if (threads.isFixed() && !declaration.options().timeout().isZero()) {
+            LOGGER.warn(
+                    "The job {} has a timeout, but a run that ignores it keeps a thread that the executor of its scheduler cannot"
+                            + " replace. Use Executors.newScheduledThreadPool or a ThreadPoolTaskScheduler",
+                    declaration.options().name());
+        }
+        if (task instanceof IntervalTask && schedule.isRecorded() && threads.wrapsOnlyPeriodicTasks()) {
+            LOGGER.warn(
+                    "The scheduler {} overrides the scheduling of periodic tasks, which does not apply to the job {}."
+                            + " Override schedule(Runnable, Trigger) in the same way",
+                    target.getClass().getName(),
+                    declaration.options().name());
+        }
+        TimerSpec spec = new TimerSpec(
+                timers.areRecorded() ? schedule : new RequestOnlySchedule(schedule.key()),
+                declaration.asynchronous(),
+                overlaps,
+                atStartup && !timers.continuePeriods(),
+                clock.getZone());
+        SchedulerLauncher launcher = new SchedulerLauncher(scheduler, threads, task.getRunnable(), clock);
+        JobWork work = JobWork.of(declaration.method(), task.getRunnable(), declaration.asynchronous());
+        TimerBinding binding = jobs.add(declaration.options(), new JobTask(spec, work, launcher), clock);
+        if (!timers.areRecorded()) {
+            return new Timer(binding, scheduler, task.getRunnable());
+        }
+        ScheduledExecutorService own = jobs.timer();
+        if (own == null || !schedule.isRecorded() || threads.runsNothing()) {
+            return new Timer(binding, scheduler, launcher.inPlaceOfTask(binding::fire));
+        }
+        ConcurrentTaskScheduler timekeeper = new ConcurrentTaskScheduler(own);
+        timekeeper.setClock(clock);
+        return new Timer(binding, timekeeper, launcher.inPlaceOfTask(binding::fire));
+    }
+
+    /** Finds the scheduler that Spring's router selects for a task. */
+    private static final class Routing extends TaskSchedulerRouter {
+
+        Routing(BeanFactory beanFactory) {
+            setBeanFactory(beanFactory);
+        }
+
+        TaskScheduler targetOf(Runnable task) {
+            try {
+                return determineTargetScheduler(task);
+            } finally {
+                destroy();
+            }
+        }
+    }
+
+    /**
+     * Stands in for the scheduler while Spring schedules one job.
+     *
+     * @param timer null if the job has no run records
+     * @param adjusted replaces Spring's trigger, unless it is null
+     */
+    private record Redirecting(
+            TaskScheduler scheduler,
+            Runnable job,
+            @Nullable Timer timer,
+            @Nullable Trigger adjusted) implements TaskScheduler {
+
+        private <F extends @Nullable ScheduledFuture<?>> F redirect(
+                Runnable task, BiFunction<TaskScheduler, Runnable, F> scheduling) {
+            if (timer == null || task != job) {
+                return scheduling.apply(scheduler, task);
+            }
+            F future = scheduling.apply(timer.timekeeper(), timer.trigger());
+            timer.binding().scheduledAs(future);
+            return future;
+        }
+
+        @Override
+        public Clock getClock() {
+            return scheduler.getClock();
+        }
+
+        @Override
+        @SuppressWarnings("NullAway") // A trigger without any time has no future.
+        public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
+            Trigger used = adjusted != null && task == job ? adjusted : trigger;
+            return redirect(task, (target, runnable) -> target.schedule(runnable, used));
+        }
+
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, Instant startTime) {
+            return scheduler.schedule(task, startTime);
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant startTime, Duration period) {
+            return redirect(task, (target, runnable) -> target.scheduleAtFixedRate(runnable, startTime, period));
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
+            return redirect(task, (target, runnable) -> target.scheduleAtFixedRate(runnable, period));
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant startTime, Duration delay) {
+            return redirect(task, (target, runnable) -> target.scheduleWithFixedDelay(runnable, startTime, delay));
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
+            return redirect(task, (target, runnable) -> target.scheduleWithFixedDelay(runnable, delay));
+        }
+    }
+}

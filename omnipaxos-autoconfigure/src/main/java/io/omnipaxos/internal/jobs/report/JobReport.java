@@ -1,0 +1,123 @@
+package io.omnipaxos.internal.jobs.report;
+
+import io.omnipaxos.internal.jobs.engine.Assessment;
+import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.ScheduleRecord;
+import io.omnipaxos.spring.scheduling.JobProblem;
+import io.omnipaxos.spring.scheduling.JobProblem.Reason;
+import io.omnipaxos.spring.scheduling.JobStatus;
+import io.omnipaxos.spring.scheduling.JobWait;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the assessment of a job into its status. */
+public final class JobReport {
+
+    private JobReport() {}
+
+    /** @param confirmed the delay that {@link JobWatch} has reported */
+    static JobStatus of(Job job, @Nullable JobProblem confirmed) {
+        Assessment assessment = job.assess();
+        boolean isDelayed = assessment.delay() != null && confirmed != null;
+        String leadership = job.scope().leadershipName();
+        return status(
+                job.name(),
+                leadership.isEmpty() ? null : leadership,
+                assessment,
+                isDelayed
+                        ? Problems.at(Objects.requireNonNull(confirmed), assessment.now())
+                        : lastTime(assessment, job.policy().isKey()));
+    }
+
+    /**
+     * Returns the status of a job that does not run on this node.
+     *
+     * @param schedules those that this node lists
+     */
+    public static JobStatus ofRecord(
+            String name, JobRecord record, List<String> schedules, @Nullable JobProblem problem, long now) {
+        return status(
+                name,
+                null,
+                new Assessment(now, record, schedules, true, record.runs(), Schedule.NEVER, null, null),
+                problem);
+    }
+
+    private static JobStatus status(
+            String name, @Nullable String leadership, Assessment job, @Nullable JobProblem problem) {
+        JobRecord record = job.record();
+        boolean declared = !job.schedules().isEmpty();
+        List<String> schedules = declared
+                ? job.schedules()
+                : record.schedules().stream()
+                        .map(ScheduleRecord::key)
+                        .filter(key -> !key.isEmpty() && !DaylightSaving.isMarker(key))
+                        .toList();
+        Instant runningSince = job.runs().stream()
+                .filter(RunRecord::isRunning)
+                .map(run -> Instant.ofEpochMilli(run.claim().startedAt()))
+                .findFirst()
+                .orElse(null);
+        Assessment.Delay delay = job.delay();
+        Assessment.Wait wait = job.waitingFor();
+        return new JobStatus(
+                name,
+                leadership,
+                schedules,
+                declared,
+                declared ? job.recorded() : !schedules.isEmpty(),
+                record.paused(),
+                record.runRequested(),
+                List.copyOf(job.runs()),
+                record.totals(),
+                record.paused() ? null : instant(job.next()),
+                runningSince,
+                delay == null || delay.cause() == Assessment.Cause.STILL_RUNNING
+                        ? Duration.ZERO
+                        : Duration.ofMillis(job.now() - delay.since()),
+                Duration.ofMillis(runningSince == null ? 0 : Math.max(0, job.now() - runningSince.toEpochMilli())),
+                problem,
+                wait == null
+                        ? null
+                        : new JobWait(wait.claim().node(), wait.claim().host(), wait.alive(), instant(wait.until())));
+    }
+
+    private static @Nullable Instant instant(long time) {
+        return time < Schedule.NEVER ? Instant.ofEpochMilli(time) : null;
+    }
+
+    /** What went wrong with the latest time that is over. It counts until a later run has ended. */
+    private static @Nullable JobProblem lastTime(Assessment job, boolean keyed) {
+        RunRecord last = job.runs().stream()
+                .filter(run -> !run.isRunning())
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+        long lastStart = last == null ? Schedule.LONG_AGO : last.claim().startedAt();
+        for (PassedTimes passed : job.record().passedTimes()) {
+            if (passed.reason().isMissed() && passed.last() > lastStart) {
+                return Problems.of(Reason.MISSED, keyed, passed.first(), job.now(), "");
+            }
+        }
+        if (last == null) {
+            return null;
+        }
+        Reason reason =
+                switch (last.outcome()) {
+                    case FAILED -> Reason.FAILED;
+                    case TIMED_OUT -> Reason.TIMED_OUT;
+                    case INTERRUPTED -> Reason.INTERRUPTED;
+                    case SKIPPED -> Reason.SKIPPED;
+                    case RUNNING, SUCCEEDED, CANCELLED -> null;
+                };
+        String detail = last.error() == null ? "" : "Error: " + last.error();
+        return reason == null ? null : Problems.of(reason, keyed, last.claim().scheduledAt(), job.now(), detail);
+    }
+}

@@ -1,0 +1,252 @@
+package io.omnipaxos.internal.jobs.report;
+
+import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.jobs.engine.Notice;
+import io.omnipaxos.internal.jobs.engine.RunRef;
+import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.Run;
+import io.omnipaxos.service.job.PassedTimes;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.Turn;
+import io.omnipaxos.spring.guard.LeaderOnlyCalls;
+import io.omnipaxos.spring.scheduling.JobProblem.Reason;
+import io.omnipaxos.spring.scheduling.ScheduledJobs.Event;
+import java.time.Instant;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/** Logs and counts what jobs notice. The arguments carry all that varies, because a keyed job limits each kind of message. Thread-safe. */
+final class NoticeLog {
+
+    private static final String OPEN_TRANSACTION =
+            "An open transaction of an abandoned run can block later runs with its locks, unless the job has ";
+
+    private final JobEnvironment environment;
+
+    NoticeLog(JobEnvironment environment) {
+        this.environment = environment;
+    }
+
+    void write(Job job, Notice notice, Function<RunRef, Run> runs) {
+        Logger log = job.scope().log();
+        if (notice instanceof Notice.CallSkipped) {
+            environment.calls().add(LeaderOnlyCalls.Outcome.SKIPPED);
+        } else if (notice instanceof Notice.RunEnded ended) {
+            if (runs.apply(ended.run()).isNews(ended.result().outcome())) {
+                ended(job, ended);
+            }
+        } else if (notice instanceof Notice.RunInterrupted interrupted) {
+            interrupted(job, interrupted.claim());
+        } else if (notice instanceof Notice.TimesPassed passed) {
+            passed(job, passed.times(), passed.cron());
+        } else if (notice instanceof Notice.CursorCorrected corrected) {
+            log.warn(
+                    "The job {} was next due at {}, which is later than its schedule allows. It continues from {}."
+                            + " Check the clocks of all nodes",
+                    job.name(),
+                    Instant.ofEpochMilli(corrected.wasDue()),
+                    Instant.ofEpochMilli(corrected.now()));
+        } else if (notice instanceof Notice.RunStopped stopped) {
+            log.warn(
+                    "The run of the job {} for {} {}, and is stopped{}{}",
+                    job.name(),
+                    time(stopped.run().claim()),
+                    stopped.reason() == Outcome.CANCELLED
+                            ? "was cancelled by an operator"
+                            : "has exceeded its timeout of " + job.policy().timeout(),
+                    stopped.mayBeBlocked() ? ". " + OPEN_TRANSACTION + option("fenced", job) : "",
+                    stacks(runs.apply(stopped.run())));
+        } else if (notice instanceof Notice.RunOutlivesToken outliving) {
+            log.warn(
+                    "The run of the job {} for {} continues after its token {} has ended. No further run starts on a node that"
+                            + " knows of it, until it ends, times out, or is stopped with the action cancel-job{}",
+                    job.name(),
+                    time(outliving.run().claim()),
+                    outliving.run().id().token(),
+                    outliving.interrupted() ? stacks(runs.apply(outliving.run())) : "");
+        } else if (notice instanceof Notice.RunAbandoned abandoned) {
+            log.error(
+                    "The run of the job {} for {} has not stopped within omnipaxos.handover.drain-timeout, and is abandoned. Its token {}"
+                            + " ends with a handover, which drains all other work of the same leadership. Give blocking calls their own"
+                            + " timeouts, or give the job its own name. {}{}",
+                    job.name(),
+                    time(abandoned.run().claim()),
+                    abandoned.run().id().token(),
+                    OPEN_TRANSACTION + option("fenced", job),
+                    stacks(runs.apply(abandoned.run())));
+        } else if (notice instanceof Notice.AbandonedRunEnded ended) {
+            log.warn(
+                    "The abandoned run of the job {} for {} has ended after {}. Its recorded outcome stays",
+                    job.name(),
+                    time(ended.run().claim()),
+                    ended.elapsed());
+        } else if (notice instanceof Notice.TooManyAbandoned suspended) {
+            log.error(
+                    "The job {} has {} abandoned runs that are still at work on this node, and starts no further run here until one of"
+                            + " them ends. Remove the cause, and restart this node",
+                    job.name(),
+                    suspended.runs());
+        } else if (notice instanceof Notice.WaitsForRun wait) {
+            log.info(
+                    "The job {} waits for its unfinished run for {} on node {}{}. The action cancel-job ends the wait",
+                    job.name(),
+                    time(wait.claim()),
+                    environment.directory().label(wait.claim().node()),
+                    wait.until() == Schedule.NEVER ? "" : ", at most until " + Instant.ofEpochMilli(wait.until()));
+        } else if (notice instanceof Notice.NeedsHigherToken renewal) {
+            log.info(
+                    "The job {} has run with token {} of another leadership. Its present leadership ends token {} and continues with a"
+                            + " higher one",
+                    job.name(),
+                    renewal.above(),
+                    renewal.token());
+        } else if (notice instanceof Notice.SwitchedOffOnLeader) {
+            log.warn(
+                    "The job {} is switched off on its leader, but not on this node, so its times are skipped. Use the same cron"
+                            + " expression on all nodes, or give the job a name of its own with @LeaderOnly(name = \"...\")",
+                    job.name());
+        } else if (notice instanceof Notice.ZonesDiffer zones) {
+            log.warn(
+                    "The job {} uses the time zone {} on this node, but {} on its last leader. A change of leader can then repeat or"
+                            + " leave out a run. Unless you are changing the zone, set the attribute zone of @Scheduled",
+                    job.name(),
+                    zones.own(),
+                    zones.other());
+        } else if (notice instanceof Notice.Defect defect) {
+            log.error("Could not update the job {}", job.name(), defect.failure());
+        }
+    }
+
+    private void ended(Job job, Notice.RunEnded ended) {
+        RunRecord run = ended.result();
+        switch (run.outcome()) {
+            case SUCCEEDED -> count(job, Event.SUCCEEDED, 1);
+            case FAILED -> count(job, Event.FAILED, 1);
+            case TIMED_OUT -> count(job, Event.TIMED_OUT, 1);
+            case CANCELLED -> count(job, Event.CANCELLED, 1);
+            case SKIPPED -> count(job, Event.SKIPPED, 1);
+            case INTERRUPTED -> {
+                if (!ended.alreadyRecorded()) {
+                    interrupted(job, run.claim());
+                }
+            }
+            case RUNNING -> throw new IllegalArgumentException("The run has not ended");
+        }
+        logSeries(job, run);
+        if (!ended.run().isRecorded()) {
+            environment.events().unrecordedRunEnded(job.name(), run);
+        }
+    }
+
+    /**
+     * Logs the first of a series of failed or skipped runs, and the success that ends the series. Spring's error handler names neither
+     * the job nor its time, and never sees a failed future or an exception that a wrapper catches.
+     */
+    private static void logSeries(Job job, RunRecord run) {
+        Outcome outcome = run.outcome();
+        if (outcome == Outcome.SUCCEEDED && job.journal().changesTo(outcome)) {
+            job.scope().log().info("The job {} has succeeded again", job.name());
+        } else if ((outcome == Outcome.FAILED || outcome == Outcome.SKIPPED)
+                && job.journal().changesTo(outcome)) {
+            String text = Problems.text(
+                    outcome == Outcome.FAILED ? Reason.FAILED : Reason.SKIPPED,
+                    job.policy().isKey());
+            job.scope()
+                    .log()
+                    .warn(
+                            "The job {} did not succeed for {}: {}",
+                            job.name(),
+                            time(run.claim()),
+                            run.error() == null ? text : text + ". Error: " + run.error());
+        }
+    }
+
+    private void interrupted(Job job, Claim claim) {
+        count(job, Event.INTERRUPTED, 1);
+        job.scope()
+                .log()
+                .warn(
+                        "The run of the job {} for {} was interrupted: node {} lost its leadership before it reported a result",
+                        job.name(),
+                        time(claim),
+                        claim.host() == null
+                                ? environment.directory().label(claim.node())
+                                : NodeDirectory.label(claim.node(), claim.host()));
+        RunRecord ended = RunRecord.running(new Turn(0, 0), claim).ended(Outcome.INTERRUPTED, -1, null, true);
+        if (job.policy().rerunInterrupted() && !ended.rerunPending()) {
+            job.scope()
+                    .log()
+                    .error(
+                            "The job {} gives up its run for {} after {} interrupted attempts. Check whether its work was done",
+                            job.name(),
+                            time(claim),
+                            claim.attempt());
+        }
+    }
+
+    private void passed(Job job, PassedTimes times, boolean cron) {
+        count(job, times.reason().isMissed() ? Event.MISSED : Event.SKIPPED, times.count());
+        if (!times.reason().isMissed()) {
+            return;
+        }
+        boolean lacked = times.reason() == PassedTimes.Reason.NOT_DECLARED;
+        Instant first = Instant.ofEpochMilli(times.first());
+        Instant last = Instant.ofEpochMilli(times.last());
+        if (cron) {
+            job.scope()
+                    .log()
+                    .warn(
+                            "The job {} missed {} scheduled time(s), from {} to {}: {} within omnipaxos.scheduling.grace-period ({})."
+                                    + " Use the action rerun-job to run one of them. With {}, the latest one is run",
+                            job.name(),
+                            times.count(),
+                            first,
+                            last,
+                            lacked
+                                    ? "the leader did not have this job, and no node that has it led"
+                                    : "no leader could start it",
+                            environment.gracePeriod(),
+                            option("catchUp", job));
+        } else {
+            job.scope()
+                    .log()
+                    .warn(
+                            "The job {} missed {} scheduled time(s), from {} to {}: {}. A fixed rate or delay does not make up for missed periods",
+                            job.name(),
+                            times.count(),
+                            first,
+                            last,
+                            lacked
+                                    ? "the leader did not have this job"
+                                    : "no leader could start it before its next period was due");
+        }
+    }
+
+    private static void count(Job job, Event event, long count) {
+        job.journal().add(event, count);
+        job.scope().count(event, count);
+    }
+
+    private static String option(String name, Job job) {
+        return Problems.option(name, job.policy().isKey());
+    }
+
+    private static Instant time(Claim claim) {
+        return Instant.ofEpochMilli(claim.scheduledAt());
+    }
+
+    private static String stacks(Run run) {
+        return run.threads().stream()
+                .map(thread -> Stream.of(thread.getStackTrace())
+                        .map(frame -> System.lineSeparator() + "\tat " + frame)
+                        .collect(Collectors.joining(
+                                "", System.lineSeparator() + "Thread \"" + thread.getName() + "\":", "")))
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,96 @@
+package io.omnipaxos.internal.jobs.report;
+
+import io.omnipaxos.internal.jobs.engine.Assessment;
+import io.omnipaxos.spring.scheduling.JobProblem;
+import io.omnipaxos.spring.scheduling.JobProblem.Reason;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Words each problem with its fix. A keyed job has options where a method has attributes. */
+final class Problems {
+
+    private Problems() {}
+
+    /** @param detail a further sentence, or empty */
+    static JobProblem of(Reason reason, boolean keyed, long since, long now, String detail) {
+        String text = text(reason, keyed);
+        return at(
+                new JobProblem(
+                        reason,
+                        Instant.ofEpochMilli(since),
+                        Duration.ZERO,
+                        detail.isEmpty() ? text : text + ". " + detail),
+                now);
+    }
+
+    static JobProblem at(JobProblem problem, long now) {
+        return new JobProblem(
+                problem.reason(),
+                problem.since(),
+                Duration.ofMillis(Math.max(0, now - problem.since().toEpochMilli())),
+                problem.message());
+    }
+
+    static Reason reason(Assessment.Cause cause) {
+        return Reason.valueOf(cause.name());
+    }
+
+    /** Returns how the application turns an option on. */
+    static String option(String name, boolean keyed) {
+        if (keyed) {
+            return "KeyedJobOptions." + name + "()";
+        }
+        return "@LeaderOnly(" + name + " = " + (name.equals("timeout") ? "\"...\"" : "true") + ")";
+    }
+
+    static String text(Reason reason, boolean keyed) {
+        return switch (reason) {
+            case NO_LEADER ->
+                "this node knows no leader for it. Check that enough nodes are running and connected, and that"
+                        + " a node may hold the job's name";
+            case NOT_DECLARED ->
+                keyed
+                        ? "its leader does not list it with this schedule. Make the key supplier return the same keys on all"
+                                + " nodes"
+                        : "its leader does not declare it with this schedule. Deploy it on all nodes, or use"
+                                + " @LeaderOnly(name = \"...\") with a name that only the nodes with this job declare";
+            case NOT_STARTED ->
+                "its leader does not start it. The log and the health details of that node have the cause";
+            case SCHEDULER_BUSY ->
+                keyed
+                        ? "all threads of its keyed job are busy. Increase KeyedJobOptions.concurrency(), or end the runs that"
+                                + " hold them"
+                        : "its scheduler has no free thread. Increase spring.task.scheduling.pool.size or the scheduler's"
+                                + " concurrency limit, or end the task that holds the thread";
+            case SCHEDULER_REJECTS -> "its scheduler rejects tasks. Check whether the application has shut it down";
+            case ASYNC_QUEUED ->
+                "the executor of @Async has queued or discarded its run. Give that executor more threads, and a"
+                        + " rejection policy that throws";
+            case WRITE_FAILED ->
+                "its leader cannot write the run record. Check the cluster's quorum and disks, or its database";
+            case STILL_RUNNING ->
+                "its previous run is still in progress. If that run hangs, cancel it with the action cancel-job, and set "
+                        + option("timeout", keyed);
+            case ABANDONED_RUNS ->
+                "it starts no further run until one of its abandoned runs ends, or this node restarts. The open transaction of the first may block the others, unless the job has "
+                        + option("fenced", keyed);
+            case MISSED ->
+                "no leader could start it in time. Start it with the action rerun-job or run-job, or set "
+                        + option("catchUp", keyed);
+            case FAILED ->
+                "its last run failed. Fix the cause, and repeat the run with the action rerun-job or run-job";
+            case TIMED_OUT ->
+                "its last run timed out. Find out what it waited for, or increase " + option("timeout", keyed);
+            case INTERRUPTED ->
+                "its last run was interrupted. Check whether its work was done, or set "
+                        + option("rerunInterrupted", keyed);
+            case SKIPPED ->
+                "other advice or its scheduler skipped its last run. If the method has @Exclusive or"
+                        + " @SchedulerLock, check who holds the lock. Otherwise check the scheduler's task decorator and"
+                        + " concurrency limit";
+            case INVALID_KEY ->
+                "the key is invalid and does not run. Correct it in the data that the key supplier reads";
+            case KEYS_NOT_LISTED -> "this node cannot list all of its keys, and continues with those that it has";
+        };
+    }
+}

@@ -1,0 +1,326 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.internal.jobs.engine.Assessment;
+import io.omnipaxos.internal.jobs.engine.DormantJob;
+import io.omnipaxos.internal.jobs.engine.Effect;
+import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.engine.JobMachine;
+import io.omnipaxos.internal.jobs.engine.JobPolicy;
+import io.omnipaxos.internal.jobs.engine.RunRef;
+import io.omnipaxos.internal.jobs.engine.RunStatus;
+import io.omnipaxos.internal.jobs.engine.View;
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.WorkContext;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One scheduled method or one key on this node. Passes inputs to its {@link JobMachine} under a lock, and has the effects carried out
+ * without it: in their order, by the thread that finds no other one doing so. Thread-safe.
+ */
+public final class Job {
+
+    private static final Input TICK = new Input.Tick();
+
+    private final String name;
+    private final JobPolicy policy;
+    private final JobScope scope;
+    private final Leadership leadership;
+    private final JobTicker ticker;
+    private final Clock clock;
+
+    /** Inputs from the thread that applies the log, which must not wait for the lock. They precede the next step. */
+    private final AtomicReference<List<Input>> heard = new AtomicReference<>(List.of());
+
+    private volatile List<TimerBinding> timers = List.of();
+    private volatile @Nullable JobJournal journal;
+
+    // Guarded by this. A job is either active or dormant.
+    private @Nullable Active active;
+    private @Nullable DormantJob dormant = new DormantJob();
+    private boolean carryingOut;
+    private int lastTimer;
+
+    private record Active(JobMachine machine, Queue<Effect> outbox, JobEffects effects) {}
+
+    public Job(String name, JobPolicy policy, JobScope scope, Leadership leadership, JobTicker ticker, Clock clock) {
+        this.name = name;
+        this.policy = policy;
+        this.scope = scope;
+        this.leadership = leadership;
+        this.ticker = ticker;
+        this.clock = clock;
+    }
+
+    // Steps
+
+    public void submit(Input input) {
+        submit(current -> input);
+    }
+
+    /** The timer may have been dropped, but its threads still need an answer. */
+    void submit(TimerBinding timer, Input input) {
+        submit(current -> {
+            if (!timers.contains(timer)) {
+                timers = List.copyOf(
+                        Stream.concat(timers.stream(), Stream.of(timer)).toList());
+            }
+            return input;
+        });
+    }
+
+    /** Describing a failure calls the application, so the status is read without the lock. If it is outdated by then, a newer one follows. */
+    void changed(RunRef ref, Run run) {
+        long version = run.version();
+        RunStatus status = run.status();
+        submit(current -> {
+            current.effects().follow(ref, run);
+            return run.version() == version ? new Input.RunChanged(ref, status) : null;
+        });
+    }
+
+    /** @param source called with the lock */
+    @SuppressWarnings("try")
+    private void submit(Function<Active, @Nullable Input> source) {
+        // The calling thread may be inside a run, whose token and outcome the job must not touch.
+        try (Admission.Scope independent = WorkContext.empty().bind()) {
+            Active current = step(source);
+            Effect effect;
+            while (current != null && (effect = next(current)) != null) {
+                current.effects().carryOut(effect);
+            }
+        }
+    }
+
+    /** Returns null if another thread, or a caller of this one, carries out the effects. */
+    private synchronized @Nullable Active step(Function<Active, @Nullable Input> source) {
+        Active current = active == null ? activate() : active;
+        active = current;
+        dormant = null;
+        View view = new JobView(this, current.effects());
+        for (Input earlier : heard.getAndSet(List.of())) {
+            current.outbox().addAll(current.machine().step(view, earlier));
+        }
+        Input input = source.apply(current);
+        if (input != null) {
+            current.outbox().addAll(current.machine().step(view, input));
+        }
+        if (carryingOut) {
+            return null;
+        }
+        carryingOut = true;
+        return current;
+    }
+
+    private Active activate() {
+        return new Active(
+                new JobMachine(policy, Objects.requireNonNull(dormant)), new ArrayDeque<>(4), new JobEffects(this));
+    }
+
+    /** After the last effect, drops what the machine no longer refers to, and the machine itself if it can. */
+    private synchronized @Nullable Effect next(Active current) {
+        Effect effect = current.outbox().poll();
+        if (effect != null) {
+            return effect;
+        }
+        carryingOut = false;
+        JobMachine machine = current.machine();
+        current.effects().retain(machine::knownRuns);
+        for (TimerBinding timer : timers) {
+            if (!machine.knows(timer.id()) && !timer.hasThreads()) {
+                timers = timers.stream().filter(other -> other != timer).toList();
+            }
+        }
+        dormant = machine.hibernate();
+        if (dormant != null) {
+            active = null;
+        }
+        return null;
+    }
+
+    /** Looks at what reports no changes itself, and takes the next step. Returns {@link JobMachine#behindSince}. Called by the ticker only. */
+    long tick() {
+        pollTimers();
+        timers.forEach(TimerBinding::pollThreads);
+        runs().forEach((ref, run) -> {
+            if (run.hasUnannouncedChange()) {
+                changed(ref, run);
+            }
+        });
+        submit(TICK);
+        if (timers.stream().anyMatch(TimerBinding::hasThreads)) {
+            ticker.wake(this);
+        }
+        return behindSince();
+    }
+
+    private synchronized long behindSince() {
+        return active == null
+                ? Objects.requireNonNull(dormant).behindSince()
+                : active.machine().behindSince();
+    }
+
+    void pollTimers() {
+        timers.forEach(TimerBinding::pollCancellation);
+    }
+
+    /** Called by the thread that applies the log. */
+    void applied(JobCommand command) {
+        if (command instanceof JobCommand.Start start) {
+            RunRecord living = start.livingRun();
+            if (living == null) {
+                scope.claimed(start.claim());
+            } else {
+                hear(new Input.SignOfLife(living, clock.millis()));
+            }
+        } else if (command instanceof JobCommand.Cancel cancel) {
+            hear(new Input.CancelRequested(cancel.runs()));
+        }
+    }
+
+    private void hear(Input input) {
+        heard.updateAndGet(
+                earlier -> Stream.concat(earlier.stream(), Stream.of(input)).toList());
+        ticker.wake(this);
+    }
+
+    // From the application
+
+    public TimerBinding add(JobTask task) {
+        TimerBinding timer = new TimerBinding(this, nextTimer(), task);
+        submit(timer, new Input.Declared(timer.id(), task.spec()));
+        return timer;
+    }
+
+    private synchronized int nextTimer() {
+        return ++lastTimer;
+    }
+
+    /** Returns whether this node has a run without a record. */
+    public boolean cancelUnrecorded(Instant startedBy) {
+        boolean found = read((machine, view) -> machine.hasUnrecordedRun(startedBy));
+        submit(new Input.CancelUnrecorded(startedBy));
+        return found;
+    }
+
+    // Queries
+
+    @SuppressWarnings("try")
+    private synchronized <T> T read(BiFunction<JobMachine, View, T> query) {
+        try (Admission.Scope independent = WorkContext.empty().bind()) {
+            Active current = active == null ? activate() : active;
+            T result = query.apply(current.machine(), new JobView(this, current.effects()));
+            if (active == null) {
+                dormant = Objects.requireNonNullElse(current.machine().hibernate(), dormant);
+            }
+            return result;
+        }
+    }
+
+    public Assessment assess() {
+        catchUp();
+        return read(JobMachine::assess);
+    }
+
+    /** See {@link JobMachine#livingRuns}. */
+    public List<RunRecord> livingRuns() {
+        catchUp();
+        return read(JobMachine::livingRuns);
+    }
+
+    private void catchUp() {
+        pollTimers();
+        if (!heard.get().isEmpty()) {
+            submit(current -> null);
+        }
+    }
+
+    /** See {@link JobMachine#isDrained}. */
+    public boolean isDrained() {
+        return read((machine, view) -> machine.isDrained());
+    }
+
+    /** Whether it has a timer that is not cancelled. */
+    public boolean hasTimer() {
+        return timers.stream().anyMatch(timer -> !timer.isCancelled());
+    }
+
+    /** Whether the launcher of a timer refuses tasks. */
+    public boolean isRejected(int timer) {
+        TimerBinding binding = timer(timer);
+        return binding != null && binding.task().launcher().rejects();
+    }
+
+    /** The runs on this node that are not over, the oldest first. */
+    public List<Run> activeRuns() {
+        return runs().values().stream().filter(run -> !run.state().isOver()).toList();
+    }
+
+    private synchronized Map<RunRef, Run> runs() {
+        return active == null ? Map.of() : active.effects().runs();
+    }
+
+    @Nullable
+    TimerBinding timer(int id) {
+        return timers.stream().filter(timer -> timer.id() == id).findFirst().orElse(null);
+    }
+
+    void leaveQueues() {
+        timers.forEach(TimerBinding::withdraw);
+    }
+
+    JobRecord record() {
+        return scope.view(ticker.environment().records().record(name));
+    }
+
+    /** Creates the journal when it is first written, because most nodes never run most keys. Only for the observer's notices. */
+    public JobJournal journal() {
+        JobJournal own = Objects.requireNonNullElseGet(journal, JobJournal::new);
+        journal = own;
+        return own;
+    }
+
+    public long count(ScheduledJobs.Event event) {
+        JobJournal own = journal;
+        return own == null ? 0 : own.count(event);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public JobPolicy policy() {
+        return policy;
+    }
+
+    public JobScope scope() {
+        return scope;
+    }
+
+    public Leadership leadership() {
+        return leadership;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
+    JobTicker ticker() {
+        return ticker;
+    }
+}

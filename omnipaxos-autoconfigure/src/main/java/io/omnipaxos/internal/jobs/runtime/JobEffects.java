@@ -1,0 +1,241 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.internal.jobs.engine.Effect;
+import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.engine.Notice;
+import io.omnipaxos.internal.jobs.engine.RunRef;
+import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out the effects of one job, and passes their results back. Whatever calls the application or may take time moves to the jobs' thread. */
+final class JobEffects {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    private final Job job;
+    private final JobTicker ticker;
+    private final JobEnvironment environment;
+
+    /** The runs that the machine knows, the oldest first. Replaced under the job's lock. */
+    private volatile Map<RunRef, Run> runs = Map.of();
+
+    /** From the latest admission, because a draining leadership grants none. */
+    private volatile @Nullable AdmittedWork work;
+
+    JobEffects(Job job) {
+        this.job = job;
+        this.ticker = job.ticker();
+        this.environment = ticker.environment();
+    }
+
+    /** Does not throw, because other effects follow. */
+    void carryOut(Effect effect) {
+        try {
+            dispatch(effect);
+        } catch (Throwable failure) {
+            ticker.wake(job);
+            LOGGER.error("Could not update the job {}", KeyText.printable(job.name()), failure);
+        }
+    }
+
+    private void dispatch(Effect effect) {
+        if (effect instanceof Effect.WakeAt wake) {
+            ticker.wakeAt(job, wake);
+        } else if (effect instanceof Notice notice) {
+            ticker.observer().notice(job, notice, this::run);
+        } else if (effect instanceof Effect.Append append) {
+            append(append.command());
+        } else if (effect instanceof Effect.Announce announce) {
+            CompletableFuture<Boolean> unused = environment.append(job.name(), announce.command());
+        } else if (effect instanceof Effect.ReadLog read) {
+            answer(environment::readBarrier, available -> new Input.LogRead(read, available));
+        } else if (effect instanceof Effect.PadLog pad) {
+            answer(() -> pad(pad.entries()), done -> new Input.Padded());
+        } else if (effect instanceof Effect.RenewToken renewal) {
+            environment.execute(() -> answer(() -> renew(renewal), done -> new Input.Renewed()));
+        } else if (effect instanceof Effect.PreferName) {
+            environment.execute(job.scope()::preferName);
+        } else if (effect instanceof Effect.RequestThread request) {
+            withTimer(request.timer(), timer -> timer.request(request.due(), request.mayClaimAhead()));
+        } else if (effect instanceof Effect.WithdrawRequest withdrawal) {
+            withTimer(withdrawal.timer(), TimerBinding::withdraw);
+        } else if (effect instanceof Effect.ClaimWaited waited) {
+            withTimer(waited.timer(), timer -> timer.queue().claimWaited(waited.millis()));
+        } else if (effect instanceof Effect.Decline decline) {
+            withTimer(decline.timer(), timer -> timer.answer(decline.thread(), null));
+        } else if (effect instanceof Effect.Admit admit) {
+            admit(admit.run());
+        } else if (effect instanceof Effect.Begin begin) {
+            Run run = run(begin.run());
+            run.begin();
+            withTimer(begin.run().timer(), timer -> timer.answer(begin.thread(), run));
+        } else if (effect instanceof Effect.Stop stop) {
+            // Cancelling a publisher calls the application.
+            Run run = run(stop.run());
+            environment.execute(() -> run.stop(stop.reason()));
+        } else if (effect instanceof Effect.ChangeRun change) {
+            change(run(change.run()), change.action());
+        }
+    }
+
+    private void withTimer(int id, Consumer<TimerBinding> action) {
+        TimerBinding timer = job.timer(id);
+        if (timer != null) {
+            action.accept(timer);
+        }
+    }
+
+    // The log and the leadership
+
+    private void append(JobCommand command) {
+        AppendPace.Append began = ticker.pace().began();
+        CompletableFuture<Boolean> unused = started(() -> environment.append(job.name(), command))
+                .whenComplete((accepted, failure) -> {
+                    ticker.pace().ended(began, failure == null);
+                    if (failure != null) {
+                        LOGGER.debug(
+                                "Could not write {} for the job {}: {}",
+                                command,
+                                KeyText.printable(job.name()),
+                                failure.getMessage());
+                        job.submit(Input.Written.UNKNOWN);
+                    } else {
+                        job.submit(accepted ? Input.Written.ACCEPTED : Input.Written.REFUSED);
+                    }
+                });
+    }
+
+    /** @param input for whether the operation has succeeded */
+    private <T> void answer(Supplier<CompletableFuture<T>> operation, Function<Boolean, Input> input) {
+        CompletableFuture<T> unused =
+                started(operation).whenComplete((result, failure) -> job.submit(input.apply(failure == null)));
+    }
+
+    /** The machine waits for an answer, also if the operation throws. */
+    private static <T> CompletableFuture<T> started(Supplier<CompletableFuture<T>> operation) {
+        return CompletableFuture.completedFuture(operation).thenCompose(Supplier::get);
+    }
+
+    private CompletableFuture<Void> pad(long entries) {
+        return CompletableFuture.allOf(LongStream.range(0, entries)
+                .mapToObj(entry -> environment.append(job.name(), new JobCommand.Remove(-1)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Boolean> renew(Effect.RenewToken renewal) {
+        AdmittedWork known = work();
+        return known == null || renewal.elsewhere()
+                ? job.leadership().resign()
+                : known.renewal().renew(renewal.token());
+    }
+
+    /** Returns null unless this node leads. */
+    @Nullable
+    Admission admit() {
+        try {
+            Admission admission = job.leadership().admit();
+            work = AdmittedWork.of(admission);
+            return admission;
+        } catch (NotLeaderException lost) {
+            return null;
+        }
+    }
+
+    /** Returns null if this node has not led since the job was dormant, or if the application has implemented the leadership. */
+    @Nullable
+    AdmittedWork work() {
+        Admission probe = work == null ? admit() : null;
+        if (probe != null) {
+            probe.close();
+        }
+        return work;
+    }
+
+    // Runs
+
+    private void admit(RunRef ref) {
+        Run run = null;
+        try {
+            run = newRun(ref);
+        } finally {
+            if (run != null) {
+                job.changed(ref, run);
+            }
+            job.submit(new Input.Admitted(ref, run != null));
+        }
+    }
+
+    private @Nullable Run newRun(RunRef ref) {
+        TimerBinding timer = job.timer(ref.timer());
+        Admission admission = timer == null ? null : admit();
+        if (timer == null || admission == null) {
+            return null;
+        }
+        if (admission.fencingToken() != ref.id().token()) {
+            admission.close();
+            return null;
+        }
+        RunIdentity identity = new RunIdentity(job.name(), ref.id(), ref.claim(), job::record);
+        return new Run(
+                identity,
+                timer.task().work(),
+                admission,
+                environment.thread()::nanos,
+                timer.task().launcher()::addSpares,
+                changed -> job.changed(ref, changed));
+    }
+
+    private void change(Run run, Effect.Action action) {
+        switch (action) {
+            case RELEASE -> run.closeAdmission();
+            case RELEASE_NESTED -> run.releaseHandovers();
+            case ABANDON -> run.abandon();
+            case WITHDRAW_QUEUED -> run.withdrawIfQueued();
+            case FAIL_QUEUED ->
+                run.failIfQueued(new RejectedExecutionException(
+                        "The executor of @Async has not started this run, although a later one has ended"));
+            case ADD_SPARE_THREAD -> environment.execute(() -> run.addSpareThreads(1));
+            case REMOVE_SPARE_THREAD -> environment.execute(() -> run.addSpareThreads(-1));
+        }
+    }
+
+    private Run run(RunRef ref) {
+        return Objects.requireNonNull(runs.get(ref));
+    }
+
+    Map<RunRef, Run> runs() {
+        return runs;
+    }
+
+    void follow(RunRef ref, Run run) {
+        if (!runs.containsKey(ref)) {
+            Map<RunRef, Run> more = new LinkedHashMap<>(runs);
+            more.put(ref, run);
+            runs = more;
+        }
+    }
+
+    void retain(Supplier<Set<RunRef>> known) {
+        if (!runs.isEmpty()) {
+            Map<RunRef, Run> fewer = new LinkedHashMap<>(runs);
+            fewer.keySet().retainAll(known.get());
+            runs = fewer;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.node.ServiceLog;
+import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.JobService;
+import io.omnipaxos.spring.guard.LeaderOnlyCalls;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/**
+ * What the jobs of one node share.
+ *
+ * @param levelSettled completes when the cluster has run records, or when jobs no longer wait for that
+ * @param tick how often each job looks at its leadership, its record and the clock
+ * @param inContact whether another node, given by its pid, responds at present
+ */
+public record JobEnvironment(
+        ServiceLog log,
+        JobService records,
+        LeaderOnlyCalls calls,
+        JobThread thread,
+        CompletableFuture<Boolean> levelSettled,
+        Duration tick,
+        Duration gracePeriod,
+        NodeDirectory directory,
+        LongPredicate inContact,
+        JobEvents events,
+        AppendWindow window) {
+
+    public JobEnvironment(
+            ServiceLog log,
+            JobService records,
+            LeaderOnlyCalls calls,
+            JobThread thread,
+            CompletableFuture<Boolean> levelSettled,
+            Duration tick,
+            Duration gracePeriod,
+            NodeDirectory directory,
+            LongPredicate inContact) {
+        this(
+                log,
+                records,
+                calls,
+                thread,
+                levelSettled,
+                tick,
+                gracePeriod,
+                directory,
+                inContact,
+                new JobEvents(records),
+                new AppendWindow(thread::nanos));
+    }
+
+    /** Whether the cluster's feature level has run records. Appending below it would raise the level and end rollbacks. */
+    public boolean hasRecords() {
+        return log.featureLevel() >= records.featureLevel();
+    }
+
+    /** A new cluster commits its feature level just after its first election. Jobs allow a second for that, once. */
+    boolean isLevelSettled() {
+        return hasRecords()
+                || levelSettled.completeOnTimeout(false, 1, TimeUnit.SECONDS).isDone();
+    }
+
+    /** Commands carry their token themselves, so they must not take that of the calling thread. */
+    public CompletableFuture<Boolean> append(String job, JobCommand command) {
+        JobRecord before = records.record(job);
+        events.confirm(job);
+        boolean isBookkeeping = command instanceof JobCommand.Adopt
+                || command instanceof JobCommand.Advance
+                || command instanceof JobCommand.Remove;
+        return (isBookkeeping ? sendInWindow(job, command) : send(job, command)).whenComplete((accepted, failure) -> {
+            if (failure != null) {
+                events.outcomeUnknown(job, command, before);
+            } else if (accepted) {
+                events.accepted(job, command, before);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> sendInWindow(String job, JobCommand command) {
+        return window.enter()
+                .thenCompose(entered -> send(job, command).whenComplete((accepted, failure) -> window.leave(failure)));
+    }
+
+    private CompletableFuture<Boolean> send(String job, JobCommand command) {
+        return CompletableFuture.completedFuture(command)
+                .thenComposeAsync(next -> JobService.append(log, job, next), thread);
+    }
+
+    /** Completes once this node has applied all that is committed. Does not block. */
+    CompletableFuture<Long> readBarrier() {
+        return CompletableFuture.completedFuture(log).thenComposeAsync(ServiceLog::readBarrier, thread);
+    }
+
+    /** Does nothing after shutdown; the next leader then records what is left. */
+    public void execute(Runnable task) {
+        try {
+            thread.execute(task);
+        } catch (RejectedExecutionException closed) {
+            // See above.
+        }
+    }
+}

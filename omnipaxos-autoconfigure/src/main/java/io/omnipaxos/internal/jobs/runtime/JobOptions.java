@@ -1,0 +1,43 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.internal.jobs.engine.JobPolicy;
+import java.time.Duration;
+
+/**
+ * What the annotations say about a scheduled method.
+ *
+ * @param leadership the name of its leadership, or empty for the cluster's leader
+ * @see JobPolicy
+ */
+public record JobOptions(
+        String name,
+        String leadership,
+        boolean catchUp,
+        boolean rerunInterrupted,
+        Duration timeout,
+        boolean waitForUnfinished,
+        boolean lockedElsewhere) {
+
+    /** Creates the options of a method that does not wait for a silent node, and has no other lock. */
+    public JobOptions(String name, String leadership, boolean catchUp, boolean rerunInterrupted, Duration timeout) {
+        this(name, leadership, catchUp, rerunInterrupted, timeout, false, false);
+    }
+
+    /** Creates options without a timeout. */
+    public JobOptions(String name, String leadership, boolean catchUp, boolean rerunInterrupted) {
+        this(name, leadership, catchUp, rerunInterrupted, Duration.ZERO);
+    }
+
+    public JobPolicy policy(Duration gracePeriod) {
+        return new JobPolicy(
+                !leadership.isEmpty(),
+                catchUp,
+                rerunInterrupted,
+                timeout,
+                waitForUnfinished,
+                lockedElsewhere,
+                gracePeriod.toMillis(),
+                0,
+                SpringTimes.PARSER);
+    }
+}

@@ -1,0 +1,59 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.engine.View;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.util.Collection;
+import org.slf4j.Logger;
+
+/** What a job shares with others: a key with its keyed job, and a method with the node. Called under the job's lock, so nothing may block. */
+public interface JobScope {
+
+    Logger log();
+
+    /** Empty for the cluster's leadership. */
+    String leadershipName();
+
+    /** See {@link View#lastStartBefore}. */
+    long lastStartBefore(long time);
+
+    /** Makes this node a preferred one for the job's name. */
+    default void preferName() {}
+
+    /** Adds to the counts of the keyed job. */
+    default void count(ScheduledJobs.Event event, long count) {}
+
+    /** See {@link View#record}. */
+    default JobRecord view(JobRecord stored) {
+        return stored;
+    }
+
+    /** See {@link View#keysPausedUntil}. */
+    default long pausedUntil() {
+        return Schedule.LONG_AGO;
+    }
+
+    /** See {@link View#isListed}. */
+    default boolean mayServe(JobRecord record) {
+        return true;
+    }
+
+    /** Called by the thread that applies the log, for each claim of the job on any node. */
+    default void claimed(Claim claim) {}
+
+    /** See {@link View#lastKeyStart}. */
+    default long lastKeyStart(long pid) {
+        return Schedule.LONG_AGO;
+    }
+
+    /** Returns when a run of these records last started before a time. */
+    static long lastStartBefore(Collection<JobRecord> records, long time) {
+        return records.stream()
+                .flatMap(record -> record.runs().stream())
+                .mapToLong(run -> run.claim().startedAt())
+                .filter(start -> start < time)
+                .reduce(Schedule.LONG_AGO, Math::max);
+    }
+}

@@ -1,0 +1,327 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.internal.jobs.engine.Effect;
+import io.omnipaxos.internal.keys.DynamicNames;
+import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the jobs of a node take their next steps. A job sleeps as its machine decides, or until its record or its leadership
+ * changes, so the cost of a tick does not depend on the number of idle jobs. Thread-safe; calls no job while it holds a lock.
+ */
+public final class JobTicker {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    /** Up to this many due runs are claimed one by one, each right before it starts. */
+    public static final int CLAIM_AHEAD_THRESHOLD = 16;
+
+    /** After this many steps, the claims and results of running jobs get the thread. */
+    private static final int BATCH = 64;
+
+    private final JobEnvironment environment;
+    private final Supplier<Leaderships> names;
+    private final AtomicBoolean watchesNames = new AtomicBoolean();
+    private final AppendPace pace;
+    private final LiveTokens liveTokens;
+    private final JobObserver observer;
+    private final Map<String, Job> jobs = new ConcurrentHashMap<>();
+    private final Map<Clock, SleepingJobs> sleeping = new ConcurrentHashMap<>();
+    private final Map<String, PolledLeadership> leaderships = new ConcurrentHashMap<>();
+    private final IdentityHashMap<Object, StartQueue> queuesByPool = new IdentityHashMap<>();
+    private final AtomicBoolean advancing = new AtomicBoolean();
+
+    /** The jobs whose step is queued on the thread. */
+    private final Set<Job> urgent = ConcurrentHashMap.newKeySet();
+
+    private volatile List<StartQueue> queues = List.of();
+
+    /** The jobs that take a step with the next tick. Guarded by this. */
+    private Set<Job> awake = new LinkedHashSet<>();
+
+    /** The jobs that earlier ticks have yet to step. Used by the ticking thread only. */
+    private final Set<Job> backlog = new LinkedHashSet<>();
+
+    private boolean backlogQueued;
+    private int featureLevel;
+
+    /** An ordinary leadership is compared once per tick, however many jobs share it. Those of keys announce their changes. */
+    private final class PolledLeadership {
+
+        final Leadership leadership;
+        final Set<Job> members = ConcurrentHashMap.newKeySet();
+        private @Nullable State last;
+
+        private record State(boolean leads, Optional<Leader> leader, long clusterToken) {}
+
+        PolledLeadership(Leadership leadership) {
+            this.leadership = leadership;
+        }
+
+        void poll() {
+            State state = new State(
+                    leadership.isLeader(),
+                    leadership.leader(),
+                    environment.records().leaderToken());
+            if (!state.equals(last)) {
+                last = state;
+                members.forEach(JobTicker.this::wake);
+            }
+        }
+    }
+
+    public JobTicker(JobEnvironment environment, LeadershipResolver resolver, JobObserver observer) {
+        this.names = resolver.named();
+        this.observer = observer;
+        this.pace = new AppendPace(environment.thread()::nanos);
+        this.liveTokens = new LiveTokens(resolver, environment.records(), environment.thread()::nanos);
+        this.environment = environment;
+        environment.records().addListener(this::wakeJob, this::wakeAll);
+        environment.records().addCommandListener((name, command) -> {
+            Job job = jobs.get(name);
+            if (job != null) {
+                job.applied(command);
+            }
+        });
+    }
+
+    public void add(Job job) {
+        jobs.put(job.name(), job);
+        if (!KeyNames.isInternal(job.scope().leadershipName())) {
+            leaderships
+                    .computeIfAbsent(job.scope().leadershipName(), name -> new PolledLeadership(job.leadership()))
+                    .members
+                    .add(job);
+        } else if (watchesNames.compareAndSet(false, true)) {
+            Leaderships.Registration unused = DynamicNames.of(names.get()).watch(this::nameChanged);
+        }
+        wake(job);
+    }
+
+    /** Stops following a job, which must have no unfinished run. */
+    public void remove(Job job) {
+        jobs.remove(job.name(), job);
+        leaderships.computeIfPresent(job.scope().leadershipName(), (name, polled) -> {
+            polled.members.remove(job);
+            return polled.members.isEmpty() ? null : polled;
+        });
+        stepSoon(job);
+    }
+
+    /** Lets a job look at its record, its leadership and the clock with the next tick. Does not block. */
+    public synchronized void wake(Job job) {
+        awake.add(job);
+    }
+
+    void wakeAt(Job job, Effect.WakeAt wake) {
+        if (wake.time() == Effect.WakeAt.NOW.time()) {
+            stepSoon(job);
+        } else if (wake.time() == Effect.WakeAt.NEXT_TICK.time()) {
+            wake(job);
+        } else {
+            SleepingJobs jobsOfClock = sleeping(job.clock());
+            jobsOfClock.add(job, wake.time());
+            setAlarm(jobsOfClock);
+        }
+    }
+
+    /** Lets a job take a step before the next tick. Does not block. */
+    void stepSoon(Job job) {
+        if (urgent.add(job)) {
+            environment.execute(() -> {
+                urgent.remove(job);
+                step(job);
+            });
+        }
+    }
+
+    private void wakeAll() {
+        jobs.values().forEach(this::wake);
+    }
+
+    private void nameChanged(String name) {
+        if (KeyNames.isInternal(name)) {
+            wakeJob(KeyNames.recordOf(name));
+        }
+    }
+
+    private void wakeJob(String name) {
+        Job job = jobs.get(name);
+        if (job != null) {
+            wake(job);
+        }
+    }
+
+    // What jobs share
+
+    public JobEnvironment environment() {
+        return environment;
+    }
+
+    JobObserver observer() {
+        return observer;
+    }
+
+    LiveTokens liveTokens() {
+        return liveTokens;
+    }
+
+    AppendPace pace() {
+        return pace;
+    }
+
+    PauseDetector pauses(Clock clock) {
+        return sleeping(clock).clock();
+    }
+
+    private SleepingJobs sleeping(Clock clock) {
+        return sleeping.computeIfAbsent(clock, key -> new SleepingJobs(new PauseDetector(key, environment.tick())));
+    }
+
+    /** A thread does not wait for a stalled log. Unless the job reruns, each thread therefore gets one claim, which a crash can lose. */
+    synchronized StartQueue queue(Job job, Launcher launcher) {
+        StartQueue queue = queuesByPool.get(launcher.pool());
+        if (queue == null) {
+            queue = new StartQueue(
+                    job.clock(),
+                    job.policy().rerunInterrupted() ? Integer.MAX_VALUE : launcher.concurrency(),
+                    this::advanceSoon);
+            queuesByPool.put(launcher.pool(), queue);
+            queues = List.copyOf(queuesByPool.values());
+        }
+        return queue;
+    }
+
+    // On the thread of the jobs
+
+    /** Called once per {@link JobEnvironment#tick}. */
+    public void tick(Clock clock) {
+        try {
+            sleeping.values().forEach(jobsOfClock -> jobsOfClock.clock().read());
+            observeCluster();
+            backlog.addAll(takeAwake());
+            if (!backlogQueued) {
+                stepBacklog();
+            }
+            sleeping.values().forEach(this::stepDue);
+            advance();
+            observer.ticked(clock.millis());
+        } catch (Throwable failure) {
+            // A periodic task that throws is never run again, not even after an OutOfMemoryError.
+            LOGGER.error("Could not update the jobs", failure);
+        }
+    }
+
+    private void observeCluster() {
+        if (environment.hasRecords()) {
+            environment.levelSettled().complete(true);
+        }
+        environment.events().confirm();
+        liveTokens.observe();
+        int level = environment.log().featureLevel();
+        if (level != featureLevel) {
+            featureLevel = level;
+            wakeAll();
+        }
+        leaderships.values().forEach(PolledLeadership::poll);
+    }
+
+    private synchronized Set<Job> takeAwake() {
+        Set<Job> taken = awake;
+        awake = new LinkedHashSet<>();
+        return taken;
+    }
+
+    private void stepBacklog() {
+        backlogQueued = false;
+        for (int steps = 0; steps < BATCH && !backlog.isEmpty(); steps++) {
+            step(backlog.iterator().next());
+        }
+        if (!backlog.isEmpty()) {
+            backlogQueued = true;
+            environment.execute(this::stepBacklog);
+        }
+    }
+
+    private void stepDue(SleepingJobs jobsOfClock) {
+        List<Job> due = jobsOfClock.takeDue(BATCH);
+        due.forEach(this::step);
+        if (due.size() == BATCH) {
+            environment.execute(() -> stepDue(jobsOfClock));
+        } else {
+            setAlarm(jobsOfClock);
+        }
+    }
+
+    /** Lets a job take its next step now. */
+    private void step(Job job) {
+        backlog.remove(job);
+        SleepingJobs jobsOfClock = sleeping(job.clock());
+        synchronized (this) {
+            awake.remove(job);
+        }
+        if (jobs.get(job.name()) != job) {
+            jobsOfClock.remove(job);
+            job.leaveQueues();
+            observer.removed(job);
+            return;
+        }
+        try {
+            observer.stepped(job, job.tick());
+        } catch (Throwable failure) {
+            wake(job);
+            observer.stepped(job, job.clock().millis());
+            LOGGER.error("Could not update the job {}", KeyText.printable(job.name()), failure);
+        }
+    }
+
+    private void setAlarm(SleepingJobs jobsOfClock) {
+        long delay = jobsOfClock.setAlarm(2 * environment.tick().toMillis());
+        if (delay >= 0) {
+            environment.thread().schedule(delay, () -> {
+                jobsOfClock.alarmRang();
+                stepDue(jobsOfClock);
+            });
+        }
+    }
+
+    private void advanceSoon() {
+        if ((isBurst() || queues.stream().anyMatch(StartQueue::canSubmit)) && advancing.compareAndSet(false, true)) {
+            environment.thread().schedule(0, this::advance);
+        }
+    }
+
+    private void advance() {
+        advancing.set(false);
+        boolean burst = isBurst();
+        List<Runnable> wakes = new ArrayList<>();
+        queues.forEach(queue -> queue.advance(burst, wakes));
+        wakes.forEach(Runnable::run);
+    }
+
+    private boolean isBurst() {
+        int due = 0;
+        for (StartQueue queue : queues) {
+            due += queue.size();
+        }
+        return due > CLAIM_AHEAD_THRESHOLD;
+    }
+}

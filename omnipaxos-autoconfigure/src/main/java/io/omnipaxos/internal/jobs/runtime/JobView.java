@@ -1,0 +1,145 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.jobs.engine.View;
+import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.LeaseState;
+import io.omnipaxos.service.job.JobRecord;
+import java.time.Duration;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The node and the cluster as one step of a job reads them. */
+final class JobView implements View {
+
+    private final Job job;
+    private final JobEffects effects;
+    private final JobEnvironment environment;
+    private final PauseDetector.Reading reading;
+    private @Nullable JobRecord record;
+
+    JobView(Job job, JobEffects effects) {
+        this.job = job;
+        this.effects = effects;
+        this.environment = job.ticker().environment();
+        this.reading = job.ticker().pauses(job.clock()).read();
+    }
+
+    @Override
+    public long now() {
+        return reading.now();
+    }
+
+    @Override
+    public long nanos() {
+        return environment.thread().nanos();
+    }
+
+    @Override
+    public Gap gap() {
+        return reading.gap();
+    }
+
+    @Override
+    public JobRecord record() {
+        if (record == null) {
+            record = job.record();
+        }
+        return record;
+    }
+
+    @Override
+    public boolean hasRecords() {
+        return environment.hasRecords();
+    }
+
+    @Override
+    public boolean adoptsAllJobs() {
+        return environment.log().featureLevel() >= Services.OPERATIONS_LEVEL;
+    }
+
+    @Override
+    public boolean isLevelSettled() {
+        return environment.isLevelSettled();
+    }
+
+    @Override
+    public long lastStartBefore(long time) {
+        return job.scope().lastStartBefore(time);
+    }
+
+    @Override
+    public boolean isLeader() {
+        return job.leadership().isLeader();
+    }
+
+    @Override
+    public @Nullable Leader leader() {
+        return job.leadership().leader().orElse(null);
+    }
+
+    /** Only an admission reveals the token. */
+    @Override
+    public @Nullable Grant grant() {
+        Leader self = leader();
+        try (Admission admission = effects.admit()) {
+            return admission == null || self == null || !self.equals(leader())
+                    ? null
+                    : new Grant(admission.fencingToken(), self.pid());
+        }
+    }
+
+    @Override
+    public LeaseState leaseState(long token) {
+        return job.leadership().leaseState(token);
+    }
+
+    @Override
+    public Duration drainTimeout() {
+        AdmittedWork work = effects.work();
+        return work == null ? Duration.ZERO : work.renewal().drainTimeout();
+    }
+
+    @Override
+    public boolean isLeadershipIdle() {
+        AdmittedWork work = effects.work();
+        return work == null || work.isLeadershipIdle();
+    }
+
+    @Override
+    public String host() {
+        return environment.directory().ownName();
+    }
+
+    @Override
+    public long clusterToken() {
+        return environment.records().leaderToken();
+    }
+
+    @Override
+    public boolean isLive(long token, LongPredicate holders) {
+        return job.ticker().liveTokens().isLive(token, holders);
+    }
+
+    @Override
+    public boolean isInContact(long pid) {
+        return environment.inContact().test(pid);
+    }
+
+    @Override
+    public boolean isListed() {
+        return job.scope().mayServe(record());
+    }
+
+    @Override
+    public long keysPausedUntil() {
+        return job.scope().pausedUntil();
+    }
+
+    @Override
+    public long lastKeyStart(long pid) {
+        return job.scope().lastKeyStart(pid);
+    }
+}

@@ -1,0 +1,364 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.internal.fencing.JobRun;
+import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.spring.guard.CallObserver;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call of a job's method through its proxy, with all retries. It is at work while a scheduler thread or the executor of
+ * {@code @Async} is in it, its publisher has a subscription, or the guard has admitted an attempt that has not completed. Thread-safe.
+ */
+public final class RunCall implements CallObserver, JobRun {
+
+    /** What became of the latest attempt. */
+    private enum Attempt {
+        /** Is on its way to the executor of {@code @Async}, or in its queue. */
+        QUEUED,
+        /** Has not reached the guard. */
+        NONE,
+        /** The guard has refused the first one. */
+        REFUSED,
+        ADMITTED,
+        /** The guard has refused a later one. */
+        RETRY_REFUSED
+    }
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    private final RunIdentity run;
+    private final JobWork work;
+    private final List<RunCall> callsOfRun;
+    private final Runnable listener;
+    private final LongSupplier nanos;
+    private final RunProgress progress;
+    private final CompletableFuture<RuntimeException> cancellation = new CompletableFuture<>();
+
+    private final List<Thread> threads = new ArrayList<>();
+    private final Set<Thread> interruptedThreads = new HashSet<>();
+    private boolean onScheduler = true;
+    private int subscriptions;
+    private int openAttempts;
+    private @Nullable Throwable doubt;
+    private Attempt attempt;
+    private boolean barred;
+    private @Nullable Throwable failure;
+    private long lastActiveNanos;
+
+    /**
+     * @param callsOfRun thread-safe; will include this one
+     * @param listener called when the call may have begun or ceased to work, without its lock
+     */
+    RunCall(
+            RunIdentity run,
+            JobWork work,
+            RunProgress progress,
+            List<RunCall> callsOfRun,
+            LongSupplier nanos,
+            Runnable listener) {
+        this.progress = progress;
+        this.run = run;
+        this.work = work;
+        this.nanos = nanos;
+        this.lastActiveNanos = nanos.getAsLong();
+        this.callsOfRun = callsOfRun;
+        this.listener = listener;
+        this.attempt = work.isAsynchronous() ? Attempt.QUEUED : Attempt.NONE;
+    }
+
+    // Threads
+
+    void onScheduler(Runnable call) {
+        Throwable thrown = null;
+        try {
+            if (enter(false)) {
+                call.run();
+            }
+        } catch (Throwable failed) {
+            thrown = failed;
+            throw failed;
+        } finally {
+            leave(thrown, true);
+        }
+    }
+
+    /** Continues the call on the executor of {@code @Async}, outside the advice that retries it. */
+    public @Nullable Object onExecutor(MethodInvocation invocation) throws Throwable {
+        Throwable thrown = null;
+        try {
+            return enter(true) ? invocation.proceed() : null;
+        } catch (Throwable failed) {
+            thrown = failed;
+            throw failed;
+        } finally {
+            leave(thrown, false);
+        }
+    }
+
+    private boolean enter(boolean executor) {
+        synchronized (this) {
+            if (barred) {
+                return false;
+            }
+            threads.add(Thread.currentThread());
+            if (executor) {
+                dequeue();
+            }
+        }
+        listener.run();
+        return true;
+    }
+
+    private void leave(@Nullable Throwable thrown, boolean scheduler) {
+        Thread thread = Thread.currentThread();
+        synchronized (this) {
+            threads.remove(thread);
+            if (interruptedThreads.remove(thread)) {
+                // Work that ignored or restored the interrupt must not leave it to the thread's next task.
+                boolean unused = Thread.interrupted();
+            }
+            onScheduler &= !scheduler;
+            failure = thrown == null ? failure : thrown;
+            lastActiveNanos = nanos.getAsLong();
+        }
+        listener.run();
+    }
+
+    public synchronized void subscribed() {
+        subscriptions++;
+    }
+
+    public void unsubscribed(@Nullable Throwable thrown) {
+        synchronized (this) {
+            subscriptions--;
+            failure = thrown == null ? failure : thrown;
+            lastActiveNanos = nanos.getAsLong();
+        }
+        listener.run();
+    }
+
+    /** Also forgets that the executor was thought to have discarded the call. */
+    private void dequeue() {
+        if (attempt == Attempt.QUEUED) {
+            attempt = Attempt.NONE;
+            failure = null;
+        }
+    }
+
+    /** Interrupts a thread only while it is in this call. */
+    void stop() {
+        synchronized (this) {
+            barred = true;
+            interruptedThreads.addAll(threads);
+            interruptedThreads.forEach(Thread::interrupt);
+        }
+        cancellation.complete(new CancellationException("the run of the job " + run.job() + " was stopped"));
+    }
+
+    synchronized void withdrawIfQueued() {
+        if (isQueued()) {
+            barred = true;
+            refuse();
+        }
+    }
+
+    synchronized void failIfQueued(Throwable discarded) {
+        failure = isQueued() ? discarded : failure;
+    }
+
+    // What the guards report
+
+    /** A new call during the method is one of another bean with the same method name. */
+    @Override
+    public synchronized boolean observes(Method method, boolean retry) {
+        return (barred || attempt == Attempt.QUEUED || isWorking()) && (retry || openAttempts == 0) && isOwn(method);
+    }
+
+    private boolean isOwn(Method method) {
+        return method.getName().equals(work.method().getName())
+                && method.getParameterCount() == work.method().getParameterCount();
+    }
+
+    @Override
+    public boolean admit() {
+        synchronized (this) {
+            if (barred) {
+                return false;
+            }
+            attempt = Attempt.ADMITTED;
+            openAttempts++;
+        }
+        listener.run();
+        return true;
+    }
+
+    @Override
+    public void refused() {
+        synchronized (this) {
+            if (!barred) {
+                refuse();
+            }
+        }
+        listener.run();
+    }
+
+    private void refuse() {
+        dequeue();
+        attempt = wasAdmitted() ? Attempt.RETRY_REFUSED : Attempt.REFUSED;
+    }
+
+    @Override
+    public void onStop(Consumer<RuntimeException> action) {
+        CompletableFuture<Void> unused = cancellation.thenAccept(action);
+    }
+
+    @Override
+    public void completed(@Nullable Throwable thrown) {
+        synchronized (this) {
+            if (--openAttempts == 0) {
+                progress.workEnded();
+            }
+            failure = thrown;
+            lastActiveNanos = nanos.getAsLong();
+        }
+        listener.run();
+    }
+
+    // For fencing
+
+    @Override
+    public String jobName() {
+        return run.job();
+    }
+
+    @Override
+    public long scheduledAt() {
+        return run.claim().scheduledAt();
+    }
+
+    @Override
+    public boolean isRecorded() {
+        return run.isRecorded();
+    }
+
+    @Override
+    public boolean isOnRecord(long time) {
+        return run.isOnRecord(time);
+    }
+
+    @Override
+    public synchronized boolean isStopped() {
+        return barred;
+    }
+
+    @Override
+    public RunProgress progress() {
+        return progress;
+    }
+
+    /**
+     * The table has one row for a time, which does not say which call of the run has stored it. So a further call can ignore the
+     * row only if it cannot have run before. Otherwise it is left out like the first, but the run must not look complete.
+     */
+    @Override
+    public synchronized boolean entersMethod(boolean timeIsStored) {
+        int position = callsOfRun.indexOf(this);
+        if (!timeIsStored || position == 0) {
+            return !timeIsStored;
+        }
+        if (run.repeatsTime()
+                || progress.wasCutShort()
+                || callsOfRun.get(position - 1).progress.wasCutShort()) {
+            leaveOut("Call " + (position + 1) + " of the run was left out, because its time is stored and it may have"
+                    + " committed before. Check whether its work was done");
+            return false;
+        }
+        return true;
+    }
+
+    /** An operator who reruns a failure has been told to check it. */
+    @Override
+    public synchronized boolean entersForgottenTime() {
+        boolean enters = run.repeatsFailure();
+        if (!enters) {
+            leaveOut("The method was not called, because this time may have committed before a backup was restored."
+                    + " Check whether its work was done. If not, use the action rerun-job");
+        }
+        return enters;
+    }
+
+    private void leaveOut(String reason) {
+        doubt = new IllegalStateException(reason);
+        LOGGER.error("The job {} is incomplete: {}", run.job(), reason);
+    }
+
+    @Override
+    public boolean sharesTime() {
+        return callsOfRun.size() > 1 && !run.repeatsTime();
+    }
+
+    // For the run
+
+    synchronized boolean isWorking() {
+        return onScheduler || !threads.isEmpty() || subscriptions > 0 || openAttempts > 0;
+    }
+
+    synchronized boolean isOnScheduler() {
+        return onScheduler;
+    }
+
+    synchronized boolean isQueued() {
+        return attempt == Attempt.QUEUED && failure == null && !onScheduler;
+    }
+
+    synchronized boolean wasRefused() {
+        return attempt == Attempt.REFUSED;
+    }
+
+    synchronized boolean wasAdmitted() {
+        return attempt == Attempt.ADMITTED || attempt == Attempt.RETRY_REFUSED;
+    }
+
+    synchronized RunFacts facts() {
+        return thrown() == null ? progress.facts() : progress.facts().and(RunFacts.Ending.THREW);
+    }
+
+    /** Includes an exception that the method or its advice has caught, if that has left the work incomplete. */
+    synchronized @Nullable Throwable failure() {
+        Throwable thrown = thrown();
+        return thrown != null ? thrown : progress.failure();
+    }
+
+    /** The guard skips an attempt by returning normally. */
+    private @Nullable Throwable thrown() {
+        if (doubt != null) {
+            return doubt;
+        }
+        return failure == null && (attempt == Attempt.REFUSED || attempt == Attempt.RETRY_REFUSED)
+                ? new NotLeaderException("a call or a retry was skipped, because the leadership has ended", null)
+                : failure;
+    }
+
+    synchronized long lastActiveNanos() {
+        return lastActiveNanos;
+    }
+
+    synchronized List<Thread> threads() {
+        return List.copyOf(threads);
+    }
+}

@@ -1,0 +1,44 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.RunRecord.Trigger;
+import io.omnipaxos.service.job.Turn;
+import java.util.function.Supplier;
+
+/**
+ * The place of a run in the record of its job.
+ *
+ * @param id its sequence is 0 if the run is not claimed in the log
+ *
+ * @param jobRecord reads the current record
+ */
+public record RunIdentity(String job, Turn id, Claim claim, Supplier<JobRecord> jobRecord) {
+
+    boolean isRecorded() {
+        return id.sequence() != 0;
+    }
+
+    /** Whether an earlier run had the same time. */
+    boolean repeatsTime() {
+        return claim.attempt() > 1
+                || jobRecord.get().runs().stream()
+                        .anyMatch(run -> !run.id().equals(id) && run.claim().scheduledAt() == claim.scheduledAt());
+    }
+
+    /** Whether an operator has asked to repeat a run that has reported its failure. */
+    boolean repeatsFailure() {
+        return claim.trigger() == Trigger.MANUAL_RERUN
+                && jobRecord.get().runs().stream()
+                        .anyMatch(run -> run.claim().scheduledAt() == claim.scheduledAt()
+                                && run.outcome().isFailure()
+                                && run.outcome() != Outcome.INTERRUPTED);
+    }
+
+    /** A record without this run proves nothing, because the node may be replaying its log after a restart. */
+    boolean isOnRecord(long time) {
+        JobRecord record = jobRecord.get();
+        return record.runs().stream().noneMatch(run -> run.id().equals(id)) || record.mentions(time);
+    }
+}
