@@ -27,8 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -192,9 +192,9 @@ public final class NodeJobs implements AutoCloseable {
 
     // Queries
 
-    /** The jobs that this node declares and those that have a record. A keyed job is one name for all its keys. */
-    public SortedSet<String> names() {
-        SortedSet<String> names = new TreeSet<>(jobs.keySet());
+    /** The jobs that this node declares and those that have a record, sorted. A keyed job is one name for all its keys. */
+    public Set<String> names() {
+        Set<String> names = new TreeSet<>(jobs.keySet());
         names.addAll(keyed.names());
         environment.records().records().keySet().stream()
                 .filter(name -> !keyed.isKey(name))

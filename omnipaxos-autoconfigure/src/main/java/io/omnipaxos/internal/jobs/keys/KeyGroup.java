@@ -71,7 +71,7 @@ public final class KeyGroup {
     /** When each node last claimed a run of any key. A node that has claimed none for a day is forgotten. */
     private final Map<Long, Long> lastClaims = new ConcurrentHashMap<>();
 
-    private record LastStart(long before, long time) {}
+    private record LastStart(long time, long start) {}
 
     private boolean paused;
     private long reviewedAt = Schedule.LONG_AGO;
@@ -269,7 +269,7 @@ public final class KeyGroup {
         @Override
         public long lastStartBefore(long time) {
             LastStart known = lastStart;
-            if (Math.abs(time - known.before()) >= SCAN_MILLIS) {
+            if (Math.abs(time - known.time()) >= SCAN_MILLIS) {
                 known = new LastStart(
                         time,
                         JobScope.lastStartBefore(
@@ -278,7 +278,7 @@ public final class KeyGroup {
                                 time));
                 lastStart = known;
             }
-            return known.time();
+            return known.start();
         }
 
         @Override

@@ -245,7 +245,7 @@ public final class Job {
 
     private void catchUp() {
         pollTimers();
-        if (!heard.get().isEmpty()) {
+        if (!List.of().equals(heard.get())) {
             submit(current -> null);
         }
     }
