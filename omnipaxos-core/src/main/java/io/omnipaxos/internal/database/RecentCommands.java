@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.database;
 
 import io.omnipaxos.apply.CommandFilter;
+import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
@@ -35,7 +36,11 @@ final class RecentCommands implements LogReader {
     private long bytes;
     private long compactedIndex;
 
+    /** Leaves out the commands of jobs, names and locks, which no subscriber receives. */
     synchronized void add(long index, Command command) {
+        if (command.addressed() && command.service() != Services.APPLICATION) {
+            return;
+        }
         commands.put(index, command);
         bytes += command.size();
         while (bytes > MAX_BYTES) {
