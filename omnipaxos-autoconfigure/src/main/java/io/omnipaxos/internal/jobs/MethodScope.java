@@ -41,6 +41,6 @@ final class MethodScope implements JobScope {
 
     @Override
     public long lastStartBefore(long time) {
-        return JobScope.lastStartBefore(records.records().values(), time);
+        return JobScope.lastStartBefore(records.records().keySet(), records, time);
     }
 }

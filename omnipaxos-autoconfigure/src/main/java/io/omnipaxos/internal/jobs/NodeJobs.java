@@ -254,9 +254,12 @@ public final class NodeJobs implements AutoCloseable {
         if (!leaderships.cluster().get().isLeader()) {
             return;
         }
-        environment.records().records().forEach((name, record) -> {
-            if (!jobs.containsKey(name)
-                    && clock.millis() - keyed.lastSeen(name, record, clock.millis()) > RETENTION.toMillis()) {
+        environment.records().records().keySet().forEach(name -> {
+            if (jobs.containsKey(name) || keyed.names().contains(KeyNames.jobOf(name))) {
+                return;
+            }
+            JobRecord record = environment.records().outline(name);
+            if (clock.millis() - keyed.lastSeen(name, record, clock.millis()) > RETENTION.toMillis()) {
                 CompletableFuture<Boolean> unused = environment.append(name, new JobCommand.Remove(record.lastSeen()));
             }
         });

@@ -349,7 +349,7 @@ public record OmniPaxosProperties(
             @Nullable Boolean recordRuns,
             @DefaultValue("1m") Duration gracePeriod,
             @Nullable Duration timeout,
-            @DefaultValue("20000") int maxKeys,
+            @DefaultValue("100000") int maxKeys,
             @DefaultValue("1m") Duration keyRemovalDelay,
             @DefaultValue("true") boolean adjustForDaylightSaving,
             @DefaultValue("false") boolean continuePeriods) {
@@ -370,7 +370,7 @@ public record OmniPaxosProperties(
 
         /** Takes the properties of release 0.3.0, without a timeout. */
         public Scheduling(@Nullable Boolean recordRuns, Duration gracePeriod) {
-            this(recordRuns, gracePeriod, null, 20_000, Duration.ofMinutes(1));
+            this(recordRuns, gracePeriod, null, 100_000, Duration.ofMinutes(1));
         }
     }
 

@@ -64,7 +64,7 @@ final class PropertyChecks {
             reject("scheduling.timeout", "must not be negative; write for example 30m, or 0 for no timeout");
         }
         if (properties.scheduling().maxKeys() < 1) {
-            reject("scheduling.maxKeys", "must be at least 1; the default is 20000");
+            reject("scheduling.maxKeys", "must be at least 1; the default is 100000");
         }
         Duration removal = properties.scheduling().keyRemovalDelay();
         if (removal.compareTo(Duration.ofSeconds(1)) < 0 || removal.compareTo(Duration.ofDays(7)) > 0) {

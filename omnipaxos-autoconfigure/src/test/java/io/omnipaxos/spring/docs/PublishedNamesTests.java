@@ -42,6 +42,10 @@ class PublishedNamesTests {
     private static final Pattern ACTION =
             Pattern.compile("(?m)^\\| `([a-z-]+)` \\|.*\\| (?:the leader|any node) .*\\|$");
 
+    /** A higher default accepts all that the released one did. */
+    private static final Set<String> RAISED_LIMITS =
+            Set.of("property omnipaxos.scheduling.max-keys: java.lang.Integer, by default 20000");
+
     @Test
     void noneIsGoneAndNewOnesAreRecorded() throws IOException {
         Set<String> recorded = new TreeSet<>(Files.readAllLines(FILE));
@@ -62,6 +66,7 @@ class PublishedNamesTests {
                 .isSubsetOf(present);
         for (String release : List.of("0.2.0", "0.3.0", "0.4.0")) {
             assertThat(Files.readAllLines(FILE.resolveSibling(release).resolve("names.txt")))
+                    .filteredOn(name -> !RAISED_LIMITS.contains(name))
                     .as("the names of release " + release)
                     .isSubsetOf(present);
         }

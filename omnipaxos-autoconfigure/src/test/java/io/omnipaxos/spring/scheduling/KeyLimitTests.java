@@ -9,10 +9,10 @@ class KeyLimitTests {
 
     @Test
     void aSmallHeapLowersTheLimitAndIsNamed() {
-        KeyLimit limit = new KeyLimit(20_000, 128 << 20);
+        KeyLimit limit = new KeyLimit(100_000, 128 << 20);
 
-        assertThat(limit.keys()).isEqualTo(8_192);
-        assertThat(limit.describe(20_000)).contains("a heap of 128 MB holds only 8192", "-Xmx");
+        assertThat(limit.keys()).isEqualTo(20_480);
+        assertThat(limit.describe(30_000)).contains("a heap of 128 MB holds only 20480", "-Xmx");
     }
 
     @Test

@@ -68,9 +68,7 @@ final class InstantWarnings {
     }
 
     private static @Nullable InstantSchedule instantOf(KeyList.@Nullable Valid listed) {
-        return listed != null && listed.source().kind() == ListedKey.Kind.INSTANT
-                ? (InstantSchedule) KeySchedules.of(listed.source())
-                : null;
+        return listed != null && listed.parsed() instanceof InstantSchedule instant ? instant : null;
     }
 
     /** The supplier reads the clock at any moment of its call. Both instants are rounded. */

@@ -19,8 +19,10 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,7 +43,11 @@ public final class KeyGroup {
 
     private static final int REVIEWS_WHILE_FRESH = 4;
 
+    /** Runs wait for the thread meanwhile. */
+    private static final int REVIEWS_PER_TICK = 1000;
+
     private static final long SCAN_MILLIS = 1000;
+    private static final int KEYS_PER_SCAN_SECOND = 20_000;
 
     private final KeyedDeclaration declaration;
     private final JobEnvironment environment;
@@ -65,7 +71,7 @@ public final class KeyGroup {
     /** When this node's lists lost a key with a cron schedule, for as long as the key may keep its record. */
     private final Map<String, Long> removedAt = new HashMap<>();
 
-    /** All keys ask after a gap, so they share one scan for each second. */
+    /** All keys ask after a gap, so they share one scan for each second, or for several if it is long. */
     private volatile LastStart lastStart = new LastStart(Schedule.LONG_AGO, Schedule.LONG_AGO);
 
     /** When each node last claimed a run of any key. A node that has claimed none for a day is forgotten. */
@@ -73,6 +79,7 @@ public final class KeyGroup {
 
     private record LastStart(long time, long start) {}
 
+    private Iterator<Member> unreviewed = Collections.emptyIterator();
     private boolean paused;
     private long reviewedAt = Schedule.LONG_AGO;
 
@@ -107,7 +114,7 @@ public final class KeyGroup {
             next.valid().forEach((key, listed) -> {
                 Member member = members.computeIfAbsent(key, Member::new);
                 if (!member.follows(listed)) {
-                    Schedule schedule = KeySchedules.of(listed.source());
+                    Schedule schedule = listed.parsed();
                     if (removedAt.remove(key) != null && schedule instanceof CronSchedule cron) {
                         schedule = cron.returnedAt(next.began());
                     }
@@ -130,10 +137,14 @@ public final class KeyGroup {
             return;
         }
         try {
-            if (Math.abs(now - reviewedAt) >= declaration.freshMillis() / REVIEWS_WHILE_FRESH) {
+            if (!unreviewed.hasNext()
+                    && Math.abs(now - reviewedAt) >= declaration.freshMillis() / REVIEWS_WHILE_FRESH) {
                 reviewedAt = now;
-                members.values().forEach(Member::review);
+                unreviewed = members.values().iterator();
                 lastClaims.values().removeIf(time -> now - time > JobAdoption.CONFIRM_MILLIS);
+            }
+            for (int left = REVIEWS_PER_TICK; left > 0 && unreviewed.hasNext(); left--) {
+                unreviewed.next().review();
             }
             draining.removeIf(Member::removeIfDrained);
         } finally {
@@ -165,6 +176,11 @@ public final class KeyGroup {
         return counts.get(event.ordinal());
     }
 
+    private long scanForStartBefore(long time) {
+        return JobScope.lastStartBefore(
+                KeyedRecord.ofKeys(declaration.name(), environment).keySet(), environment.records(), time);
+    }
+
     /** One key on this node. */
     private final class Member implements JobScope {
 
@@ -181,7 +197,8 @@ public final class KeyGroup {
         private volatile boolean confirmed;
 
         Member(String key) {
-            String name = KeyNames.jobName(declaration.name(), key);
+            // The record has the same name.
+            String name = KeyNames.jobName(declaration.name(), key).intern();
 
             this.key = key;
             this.leadership = names.declare(KeyNames.leadership(name));
@@ -217,7 +234,7 @@ public final class KeyGroup {
         }
 
         void review() {
-            if (!mayServe(environment.records().record(job.name()))) {
+            if (!mayServe(environment.records().outline(job.name()))) {
                 cancel();
             }
         }
@@ -269,13 +286,8 @@ public final class KeyGroup {
         @Override
         public long lastStartBefore(long time) {
             LastStart known = lastStart;
-            if (Math.abs(time - known.time()) >= SCAN_MILLIS) {
-                known = new LastStart(
-                        time,
-                        JobScope.lastStartBefore(
-                                KeyedRecord.ofKeys(declaration.name(), environment)
-                                        .values(),
-                                time));
+            if (Math.abs(time - known.time()) >= SCAN_MILLIS * (1 + members.size() / KEYS_PER_SCAN_SECOND)) {
+                known = new LastStart(time, scanForStartBefore(time));
                 lastStart = known;
             }
             return known.start();

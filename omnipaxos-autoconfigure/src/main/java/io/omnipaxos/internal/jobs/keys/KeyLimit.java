@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyLimit(int configured, long heapBytes) {
 
-    /** A key takes 6 kB when it is new, and up to twice as much with a full history. */
-    private static final long KEY_BYTES = 10 << 10;
+    /** An idle key with a full history takes 2 kB, and about twice as much while all keys are due, listed or moved at once. */
+    private static final long KEY_BYTES = 4 << 10;
 
     /** The heap of a small application without keys. */
     private static final long BASE_BYTES = 48 << 20;

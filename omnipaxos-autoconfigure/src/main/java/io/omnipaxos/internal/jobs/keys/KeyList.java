@@ -18,11 +18,17 @@ public record KeyList(long began, Map<String, Valid> valid, Map<String, Invalid>
     public static final KeyList NONE = new KeyList(Schedule.LONG_AGO, Map.of(), Map.of());
 
     /**
-     * A key that can run.
+     * The schedule of keys that can run. Keys with the same one share an instance, because a parsed cron expression is large.
      *
-     * @param schedule identifies the schedule, however the application has spelled it
+     * @param source as the application has spelled it, with an empty key
      */
-    public record Valid(ListedKey source, String schedule) {}
+    public record Valid(ListedKey source, Schedule parsed) {
+
+        /** Identifies the schedule, however the application has spelled it. */
+        public String schedule() {
+            return parsed.key();
+        }
+    }
 
     /**
      * A key that cannot.
@@ -39,6 +45,8 @@ public record KeyList(long began, Map<String, Valid> valid, Map<String, Invalid>
     /** As above, and keeps the records of the keys that are listed, but beyond the limit. */
     public KeyList next(Collection<ListedKey> keys, List<String> retained, long nextBegan) {
         Map<String, Valid> accepted = new HashMap<>();
+        Map<ListedKey, Valid> schedules = new HashMap<>();
+        valid.values().forEach(known -> schedules.put(known.source(), known));
         Map<String, String> errors = new HashMap<>();
         Map<String, String> badTexts = new HashMap<>();
         retained.forEach(key -> badTexts.put(key, "The job has more keys than its limit"));
@@ -53,7 +61,7 @@ public record KeyList(long began, Map<String, Valid> valid, Map<String, Invalid>
             } else if (!KeyText.wellFormed(text).equals(text)) {
                 badTexts.put(KeyText.wellFormed(text), "The key is not valid Unicode: it has an unpaired surrogate");
             } else {
-                check(key, nextBegan, accepted, errors);
+                check(key, nextBegan, schedules, accepted, errors);
             }
         }
         errors.keySet().forEach(accepted::remove);
@@ -70,14 +78,19 @@ public record KeyList(long began, Map<String, Valid> valid, Map<String, Invalid>
         return new KeyList(nextBegan, accepted, refused);
     }
 
-    private void check(ListedKey key, long now, Map<String, Valid> accepted, Map<String, String> errors) {
+    private static void check(
+            ListedKey key,
+            long now,
+            Map<ListedKey, Valid> schedules,
+            Map<String, Valid> accepted,
+            Map<String, String> errors) {
         String error = null;
         try {
-            Valid known = valid.get(key.key());
-            Valid entry = known != null && known.source().equals(key)
-                    ? known
-                    : new Valid(key, KeySchedules.checked(key, now).key());
-            Valid twin = accepted.putIfAbsent(key.key(), entry);
+            Valid entry = schedules.computeIfAbsent(
+                    new ListedKey("", key.kind(), key.value(), key.zone()),
+                    source -> new Valid(source, KeySchedules.checked(source, now)));
+            // The supplier creates the text anew for each list, and the key's job keeps the first.
+            Valid twin = accepted.putIfAbsent(key.key().intern(), entry);
             if (twin != null && !twin.schedule().equals(entry.schedule())) {
                 error = "The key is listed more than once, with different schedules. Give each schedule its own key";
             }

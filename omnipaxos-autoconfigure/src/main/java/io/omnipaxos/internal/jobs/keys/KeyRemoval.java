@@ -68,9 +68,10 @@ final class KeyRemoval {
         mayForget = true;
         Map<String, Absent> found = new HashMap<>();
         Queue<Absent> expired = new ConcurrentLinkedQueue<>();
-        KeyedRecord.ofKeys(job.name(), environment).forEach((name, record) -> {
+        KeyedRecord.ofKeys(job.name(), environment).keySet().forEach(name -> {
             String key = Objects.requireNonNull(KeyNames.keyOf(name));
             if (!list.contains(key) && !hasCandidates(key)) {
+                JobRecord record = environment.records().outline(name);
                 Absent known = absent.get(key);
                 Absent entry = known != null && known.lastSeen() == record.lastSeen() && known.since() <= now
                         ? known

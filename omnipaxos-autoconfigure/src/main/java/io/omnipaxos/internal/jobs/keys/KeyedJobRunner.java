@@ -108,7 +108,7 @@ public final class KeyedJobRunner {
     private @Nullable String apply(List<ListedKey> keys, long began) {
         KeyLimit.Selection selection = declaration
                 .limit()
-                .select(keys, key -> environment.records().record(KeyNames.jobName(name(), key)), began);
+                .select(keys, key -> environment.records().outline(KeyNames.jobName(name(), key)), began);
         KeyList former = group.list();
         KeyList next = former.next(selection.served(), selection.retained(), began);
         next.invalid().forEach((key, invalid) -> {

@@ -42,6 +42,11 @@ final class AppendWindow {
         return waiter.entered();
     }
 
+    /** Whether more commands wait than the log takes in a tick. Each one keeps its job and its record in memory. */
+    synchronized boolean isCongested() {
+        return waiting.size() >= 4 * SIZE;
+    }
+
     /** After a failure the waiting commands fail too, instead of meeting the outage one window at a time. */
     void leave(@Nullable Throwable failure) {
         List<Waiter> dropped = new ArrayList<>();

@@ -56,6 +56,9 @@ public final class Job {
     private boolean carryingOut;
     private int lastTimer;
 
+    /** Used by the ticking thread only. */
+    private boolean heldLast;
+
     private record Active(JobMachine machine, Queue<Effect> outbox, JobEffects effects) {}
 
     public Job(String name, JobPolicy policy, JobScope scope, Leadership leadership, JobTicker ticker, Clock clock) {
@@ -190,6 +193,9 @@ public final class Job {
             }
         } else if (command instanceof JobCommand.Cancel cancel) {
             hear(new Input.CancelRequested(cancel.runs()));
+        } else if (command instanceof JobCommand.Pause) {
+            // Every node must see when a pause begins and ends.
+            ticker.wake(this);
         }
     }
 
@@ -269,6 +275,25 @@ public final class Job {
     /** The runs on this node that are not over, the oldest first. */
     public List<Run> activeRuns() {
         return runs().values().stream().filter(run -> !run.state().isOver()).toList();
+    }
+
+    /** Returns whether this node was the last known holder, whose lease can return without an announcement. Called by the ticker only. */
+    boolean observeHolder() {
+        heldLast = leadership.isLeader() || (heldLast && leadership.leader().isEmpty());
+        return heldLast;
+    }
+
+    /** Whether this is a key without a run or a thread on this node. */
+    boolean isIdleKey() {
+        if (!policy.isKey()) {
+            return false;
+        }
+        for (TimerBinding timer : timers) {
+            if (timer.hasThreads()) {
+                return false;
+            }
+        }
+        return runs().isEmpty();
     }
 
     private synchronized Map<RunRef, Run> runs() {

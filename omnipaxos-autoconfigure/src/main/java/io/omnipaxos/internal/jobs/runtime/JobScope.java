@@ -3,6 +3,7 @@ package io.omnipaxos.internal.jobs.runtime;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.View;
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.Collection;
@@ -48,9 +49,10 @@ public interface JobScope {
         return Schedule.LONG_AGO;
     }
 
-    /** Returns when a run of these records last started before a time. */
-    static long lastStartBefore(Collection<JobRecord> records, long time) {
-        return records.stream()
+    /** Returns when a run of these jobs last started before a time. */
+    static long lastStartBefore(Collection<String> names, JobService records, long time) {
+        return names.stream()
+                .map(records::outline)
                 .flatMap(record -> record.runs().stream())
                 .mapToLong(run -> run.claim().startedAt())
                 .filter(start -> start < time)

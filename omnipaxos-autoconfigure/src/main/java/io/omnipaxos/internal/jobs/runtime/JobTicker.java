@@ -57,8 +57,11 @@ public final class JobTicker {
     /** The jobs that take a step with the next tick. Guarded by this. */
     private Set<Job> awake = new LinkedHashSet<>();
 
+    /** As {@link #awake}, because their record or their holder has changed. Guarded by this. */
+    private Set<Job> changed = new LinkedHashSet<>();
+
     /** The jobs that earlier ticks have yet to step. Used by the ticking thread only. */
-    private final Set<Job> backlog = new LinkedHashSet<>();
+    private final Backlog backlog;
 
     private boolean backlogQueued;
     private int featureLevel;
@@ -94,6 +97,7 @@ public final class JobTicker {
         this.pace = new AppendPace(environment.thread()::nanos);
         this.liveTokens = new LiveTokens(resolver, environment.records(), environment.thread()::nanos);
         this.environment = environment;
+        this.backlog = new Backlog(environment.window());
         environment.records().addListener(this::wakeJob, this::wakeAll);
         environment.records().addCommandListener((name, command) -> {
             Job job = jobs.get(name);
@@ -166,7 +170,9 @@ public final class JobTicker {
     private void wakeJob(String name) {
         Job job = jobs.get(name);
         if (job != null) {
-            wake(job);
+            synchronized (this) {
+                changed.add(job);
+            }
         }
     }
 
@@ -217,7 +223,9 @@ public final class JobTicker {
         try {
             sleeping.values().forEach(jobsOfClock -> jobsOfClock.clock().read());
             observeCluster();
-            backlog.addAll(takeAwake());
+            backlog.beginTick(jobs.size());
+            takeAwake().forEach(backlog::add);
+            takeChanged().forEach(backlog::addChanged);
             if (!backlogQueued) {
                 stepBacklog();
             }
@@ -250,20 +258,32 @@ public final class JobTicker {
         return taken;
     }
 
+    private synchronized Set<Job> takeChanged() {
+        Set<Job> taken = changed;
+        changed = new LinkedHashSet<>();
+        return taken;
+    }
+
     private void stepBacklog() {
         backlogQueued = false;
-        for (int steps = 0; steps < BATCH && !backlog.isEmpty(); steps++) {
-            step(backlog.iterator().next());
+        for (int steps = 0; steps < BATCH; steps++) {
+            Job job = backlog.next();
+            if (job == null) {
+                return;
+            }
+            step(job);
         }
-        if (!backlog.isEmpty()) {
-            backlogQueued = true;
-            environment.execute(this::stepBacklog);
-        }
+        backlogQueued = true;
+        environment.execute(this::stepBacklog);
     }
 
     private void stepDue(SleepingJobs jobsOfClock) {
         List<Job> due = jobsOfClock.takeDue(BATCH);
-        due.forEach(this::step);
+        for (Job job : due) {
+            if (!backlog.defers(job)) {
+                step(job);
+            }
+        }
         if (due.size() == BATCH) {
             environment.execute(() -> stepDue(jobsOfClock));
         } else {
@@ -277,6 +297,7 @@ public final class JobTicker {
         SleepingJobs jobsOfClock = sleeping(job.clock());
         synchronized (this) {
             awake.remove(job);
+            changed.remove(job);
         }
         if (jobs.get(job.name()) != job) {
             jobsOfClock.remove(job);
