@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,8 +18,6 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.Schedules;
 
 /** Resolves the timeout of a job: that of its method, of its class, or the default property. Zero means none. */
 public final class DeclaredTimeouts {
@@ -59,7 +56,8 @@ public final class DeclaredTimeouts {
         List<StartupFault> faults = new ArrayList<>();
         boolean hasJobs = false;
         for (Method method : methods) {
-            if (!prototype && isRepeated(method)) {
+            ScheduledMethod scheduled = ScheduledMethod.of(type, method);
+            if (!prototype && scheduled.isRepeated()) {
                 hasJobs = true;
                 try {
                     Duration timeout = of(type, method);
@@ -80,7 +78,7 @@ public final class DeclaredTimeouts {
                 }
             } else if (!attribute(method).isEmpty()) {
                 faults.add(withoutJob(name(type, method) + " has a timeout, but is not a job"));
-            } else if (waits(type, method) && (TimerCalls.isScheduled(method) || waits(method))) {
+            } else if (waits(type, method) && (!scheduled.schedules().isEmpty() || waits(method))) {
                 faults.add(new StartupFault(
                         name(type, method) + " has waitForUnfinished, but is not a job",
                         "The attribute applies to a @Scheduled method with cron, fixedRate or fixedDelay, in a bean that is not a"
@@ -120,15 +118,6 @@ public final class DeclaredTimeouts {
                 description,
                 "A timeout applies to a @Scheduled method with cron, fixedRate or fixedDelay, in a bean that is not a prototype."
                         + " Remove the attribute timeout, or move it to such a method.");
-    }
-
-    private static boolean isRepeated(Method method) {
-        Set<Scheduled> schedules =
-                AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
-        return schedules.stream()
-                .anyMatch(each -> each.fixedRate() >= 0
-                        || each.fixedDelay() >= 0
-                        || !(each.cron() + each.fixedRateString() + each.fixedDelayString()).isEmpty());
     }
 
     private static String attribute(AnnotatedElement element) {

@@ -1,14 +1,13 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.guard.LeaderOnlyRules;
 import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.names.LeadershipNames;
-import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -18,12 +17,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
-import org.springframework.scheduling.annotation.Schedules;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps a name away from a node that would run none of its scheduled methods. Spring schedules a method only if scheduling is
@@ -90,30 +84,22 @@ final class IdleNames
     }
 
     /** The names of the scheduled methods of a class, and whether any schedule of each name is switched on. */
-    private Map<String, Boolean> scheduledNames(Class<?> beanType) {
-        Class<?> type = ClassUtils.getUserClass(beanType);
-        Map<String, Boolean> scheduled = new HashMap<>();
-        if (!OwnAnnotations.mayBeOn(type)) {
-            return scheduled;
-        }
-        LeadershipNames names = new LeadershipNames(beans());
-        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
-            String attribute = rules.name(type, method);
-            Set<Scheduled> schedules = attribute.isEmpty()
-                    ? Set.of()
-                    : AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
+    private Map<String, Boolean> scheduledNames(Class<?> type) {
+        Map<String, Boolean> names = new HashMap<>();
+        for (ScheduledMethod method : rules.scheduled(type)) {
+            String attribute = rules.name(type, method.method());
             try {
-                schedules.forEach(
-                        schedule -> scheduled.merge(names.resolve(attribute), isOn(schedule), Boolean::logicalOr));
+                if (!attribute.isEmpty()) {
+                    names.merge(
+                            new LeadershipNames(beans()).resolve(attribute),
+                            method.isOn(new EmbeddedValueResolver(beans())),
+                            Boolean::logicalOr);
+                }
             } catch (IllegalArgumentException reportedElsewhere) {
-                // The verifier reports an invalid name, and Spring an unresolved expression.
+                // The verifier reports an invalid name.
             }
         }
-        return scheduled;
-    }
-
-    private boolean isOn(Scheduled schedule) {
-        return !Scheduled.CRON_DISABLED.equals(new EmbeddedValueResolver(beans()).resolveStringValue(schedule.cron()));
+        return names;
     }
 
     private boolean isSchedulingEnabled() {

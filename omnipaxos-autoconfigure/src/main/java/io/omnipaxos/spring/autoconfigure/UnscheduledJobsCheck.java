@@ -6,9 +6,7 @@ import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.node.BeanLeadership;
 import io.omnipaxos.spring.scheduling.JobSchedulingPostProcessor;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,14 +17,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionEvaluationRepor
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.type.classreading.MetadataReaderFactory;
 import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
 import org.springframework.scheduling.annotation.EnableScheduling;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
-import org.springframework.scheduling.annotation.Schedules;
-import org.springframework.util.ReflectionUtils;
 
 /** Warns at startup of leader-only scheduled methods that have not become jobs, and so cannot be reported as overdue. */
 final class UnscheduledJobsCheck implements ApplicationListener<ContextRefreshedEvent> {
@@ -85,26 +79,11 @@ final class UnscheduledJobsCheck implements ApplicationListener<ContextRefreshed
     }
 
     private List<String> jobsOf(String bean, Class<?> type) {
-        return Arrays.stream(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
-                .filter(method -> rules.otherwise(type, method) != null && hasSchedule(method))
-                .map(method -> bean + "." + method.getName())
+        return rules.scheduled(type).stream()
+                .filter(method -> method.isOn(new EmbeddedValueResolver(beanFactory)))
+                .map(method -> bean + "." + method.method().getName())
                 .sorted()
                 .toList();
-    }
-
-    private boolean hasSchedule(Method method) {
-        return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class).stream()
-                .anyMatch(schedule -> !isDisabled(schedule));
-    }
-
-    private boolean isDisabled(Scheduled schedule) {
-        try {
-            return Scheduled.CRON_DISABLED.equals(
-                    new EmbeddedValueResolver(beanFactory).resolveStringValue(schedule.cron()));
-        } catch (RuntimeException unresolvable) {
-            // Spring does not need the expression either until it schedules the method.
-            return false;
-        }
     }
 
     /** Whether a class of the application has {@code @EnableScheduling}, and a condition such as a property has left it out. */

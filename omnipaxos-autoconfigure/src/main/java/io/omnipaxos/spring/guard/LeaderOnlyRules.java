@@ -1,11 +1,15 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import java.lang.reflect.Method;
+import java.util.List;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.core.MethodIntrospector;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Which methods of which class are leader-only. Looks at each class once, whatever the number of these objects; safe for use
@@ -20,6 +24,18 @@ public final class LeaderOnlyRules {
         }
     };
 
+    private static final ClassValue<List<ScheduledMethod>> SCHEDULED = new ClassValue<>() {
+        @Override
+        protected List<ScheduledMethod> computeValue(Class<?> type) {
+            ReflectionUtils.MethodFilter isLeaderOnly =
+                    method -> KNOWN.get(type).otherwise(method) != null;
+            return MethodIntrospector.selectMethods(type, isLeaderOnly).stream()
+                    .map(method -> ScheduledMethod.of(type, method))
+                    .filter(method -> !method.schedules().isEmpty())
+                    .toList();
+        }
+    };
+
     /**
      * What happens elsewhere to calls of a method, never {@link Otherwise#AUTO}.
      *
@@ -28,6 +44,11 @@ public final class LeaderOnlyRules {
      */
     public @Nullable Otherwise otherwise(Class<?> type, Method method) {
         return isCandidate(type) ? of(type).otherwise(method) : null;
+    }
+
+    /** Returns the leader-only scheduled methods of a class, selected in the same way as Spring selects scheduled methods. */
+    public List<ScheduledMethod> scheduled(Class<?> type) {
+        return isCandidate(type) ? SCHEDULED.get(ClassUtils.getUserClass(type)) : List.of();
     }
 
     /** Whether a class has leader-only methods that receive messages. */

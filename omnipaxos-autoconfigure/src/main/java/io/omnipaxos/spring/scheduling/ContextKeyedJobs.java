@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
@@ -140,7 +141,9 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
         private final Handler handler;
 
         private volatile @Nullable KeyedJobRunner runner;
-        private @Nullable KeyedCall work;
+        private volatile @Nullable KeyedCall work;
+
+        private final AtomicBoolean registering = new AtomicBoolean();
 
         Declared(String name, KeyedOptions options, Supplier<? extends Collection<JobKey>> keys, Handler handler) {
             this.name = name;
@@ -149,14 +152,23 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
             this.handler = handler;
         }
 
-        /** Follows the state of the context. */
-        synchronized void update() {
+        /** Follows the state of the context. Of concurrent calls, the one that registers the job also starts it. */
+        void update() {
             if (running
                     && runner == null
-                    && !(context.getBeanProvider(Leadership.class).getIfUnique() instanceof NeverLeader)) {
-                runner = register();
-                keepAlive.start();
+                    && !(context.getBeanProvider(Leadership.class).getIfUnique() instanceof NeverLeader)
+                    && registering.compareAndSet(false, true)) {
+                try {
+                    runner = register();
+                    keepAlive.start();
+                } finally {
+                    registering.set(runner != null);
+                }
             }
+            startIfReady();
+        }
+
+        private synchronized void startIfReady() {
             if (running && ready && runner != null) {
                 runner.start();
             }
@@ -198,11 +210,16 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
                             task -> threads.newThread(task).start()));
         }
 
-        synchronized CompletableFuture<Void> stop() {
-            return runner == null ? CompletableFuture.completedFuture(null) : runner.stop();
+        /** The lock waits for a start in progress. Stopping completes futures of the application, so it follows outside. */
+        CompletableFuture<Void> stop() {
+            KeyedJobRunner active;
+            synchronized (this) {
+                active = runner;
+            }
+            return active == null ? CompletableFuture.completedFuture(null) : active.stop();
         }
 
-        synchronized void close() {
+        void close() {
             if (work != null) {
                 work.close();
             }

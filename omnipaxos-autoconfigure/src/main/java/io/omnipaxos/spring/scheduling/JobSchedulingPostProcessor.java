@@ -3,10 +3,10 @@ package io.omnipaxos.spring.scheduling;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.launch.CallFollower;
-import io.omnipaxos.internal.jobs.launch.JobMethod;
 import io.omnipaxos.internal.jobs.launch.JobRegistrar;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
+import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -15,11 +15,11 @@ import io.omnipaxos.spring.names.LeadershipNames;
 import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.ZoneId;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -27,12 +27,10 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.core.NamedThreadLocal;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
-import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -53,10 +51,10 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     private final ThreadLocal<@Nullable String> beanName = new NamedThreadLocal<>("Bean with scheduled methods");
 
     /** The method that each job name stands for. */
-    private final Map<String, Owner> owners = new HashMap<>();
+    private final Map<String, Owner> owners = new ConcurrentHashMap<>();
 
-    /** Whether each job has an expression that is switched off. Guarded by {@link #owners}. */
-    private final Map<JobOptions, Boolean> unreported = new HashMap<>();
+    /** Whether each job has an expression that is switched off.  */
+    private final Map<JobOptions, Boolean> unreported = new ConcurrentHashMap<>();
 
     private @Nullable BeanFactory beanFactory;
     private StringValueResolver resolver = value -> value;
@@ -108,9 +106,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
 
     @Override
     public boolean requiresDestruction(Object bean) {
-        synchronized (owners) {
-            return super.requiresDestruction(bean) || owners.values().stream().anyMatch(owner -> owner.hasTarget(bean));
-        }
+        return super.requiresDestruction(bean) || owners.values().stream().anyMatch(owner -> owner.hasTarget(bean));
     }
 
     /**
@@ -120,44 +116,33 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     @Override
     public void postProcessBeforeDestruction(Object bean, String name) {
         super.postProcessBeforeDestruction(bean, name);
-        synchronized (owners) {
-            owners.values().removeIf(owner -> owner.bean() == bean);
-            owners.replaceAll(
-                    (job, owner) -> owner.hasTarget(bean) ? new Owner(owner.bean(), owner.method(), true) : owner);
-        }
+        owners.values().removeIf(owner -> owner.bean() == bean);
+        owners.replaceAll(
+                (job, owner) -> owner.hasTarget(bean) ? new Owner(owner.bean(), owner.method(), true) : owner);
     }
 
     @Override
     protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
-        JobOptions options = options(method, bean);
+        ScheduledMethod declared = ScheduledMethod.of(AopProxyUtils.ultimateTargetClass(bean), method);
+        JobOptions options = options(declared, bean);
         JobRegistrar.Declaration declaration = options == null
                 ? null
                 : new JobRegistrar.Declaration(options, method, zone(scheduled), CallFollower.follow(method, bean));
         registrar.declare(declaration, () -> super.processScheduled(scheduled, method, bean));
         if (options != null) {
-            synchronized (owners) {
-                unreported.put(options, isSwitchedOff(method));
-            }
+            unreported.put(options, declared.isPartlyOff(resolver));
             reportSwitches();
         }
-    }
-
-    private boolean isSwitchedOff(Method method) {
-        return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class).stream()
-                .anyMatch(scheduled -> resolve(scheduled.cron()).equals(Scheduled.CRON_DISABLED));
     }
 
     /** Spring registers no task for the expression {@code -}, so the jobs learn of it here, once there is a scheduler. */
     private void reportSwitches() {
         TaskScheduler scheduler = registrar.getScheduler();
-        Map<JobOptions, Boolean> switches;
-        synchronized (owners) {
-            if (scheduler == null || unreported.isEmpty()) {
-                return;
-            }
-            switches = Map.copyOf(unreported);
-            unreported.clear();
+        if (scheduler == null || unreported.isEmpty()) {
+            return;
         }
+        Map<JobOptions, Boolean> switches = Map.copyOf(unreported);
+        switches.forEach(unreported::remove);
         // A mock has no clock.
         Clock clock = Objects.requireNonNullElseGet(scheduler.getClock(), Clock::systemDefaultZone);
         BeanFactory beans = Objects.requireNonNull(beanFactory);
@@ -179,28 +164,28 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     }
 
     /** Returns null for a method that is no job: it is not leader-only, or its bean has several instances and so no identity. */
-    private @Nullable JobOptions options(Method method, Object bean) {
-        Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+    private @Nullable JobOptions options(ScheduledMethod declared, Object bean) {
+        Class<?> type = declared.type();
+        Method method = declared.method();
         String owner = beanName.get();
         if (owner == null || rules.otherwise(type, method) == null || isPrototype(owner)) {
             return null;
         }
-        JobMethod declared = JobMethod.of(owner, type, method, resolver);
+
         LeaderOnly annotation = declared.annotation();
-        String name = declared.name();
-        if (declared.hasStatedName() && !JOB_NAME.matcher(name).matches()) {
+        String name = declared.jobName(owner, resolver);
+        boolean hasStatedName = declared.hasStatedName(resolver);
+        if (hasStatedName && !JOB_NAME.matcher(name).matches()) {
             throw fault(
                     "The job name '" + name + "' of " + method + " is invalid.",
                     "Use up to 200 letters, digits and the characters . _ - : $ #");
         }
-        Owner first;
-        synchronized (owners) {
-            Owner former = owners.get(name);
-            if (former != null && former.destroyed()) {
-                postProcessBeforeDestruction(former.bean(), owner);
-            }
-            first = owners.computeIfAbsent(name, unowned -> new Owner(bean, method, false));
+
+        Owner former = owners.get(name);
+        if (former != null && former.destroyed()) {
+            postProcessBeforeDestruction(former.bean(), owner);
         }
+        Owner first = owners.computeIfAbsent(name, unowned -> new Owner(bean, method, false));
         if (first.bean() == bean && first.method().equals(method)) {
             return new JobOptions(
                     name,
@@ -213,13 +198,13 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                     MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
                             .isPresent(SCHEDULER_LOCK));
         }
-        if (!declared.hasStatedName() && annotation.waitForUnfinished()) {
+        if (!hasStatedName && annotation.waitForUnfinished()) {
             throw fault(
                     method + " has waitForUnfinished, but its runs are not recorded for a second instance of the bean '"
                             + owner + "'.",
                     "Move the method to a singleton bean that serves all instances.");
         }
-        if (!declared.hasStatedName()) {
+        if (!hasStatedName) {
             logger.warn("Runs of " + method + " are not recorded for a second instance of the bean '" + owner
                     + "', so a failover can lose them. Move the method to a singleton bean that serves all instances");
             return null;

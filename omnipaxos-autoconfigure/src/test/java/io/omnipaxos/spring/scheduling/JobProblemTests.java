@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.export.SlowExport;
+import io.omnipaxos.internal.jobs.launch.JobRegistrar;
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.actuate.JobDescription;
 import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosHealthAutoConfiguration;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,12 +37,15 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.support.NoOpTaskScheduler;
+import org.springframework.security.scheduling.DelegatingSecurityContextTaskScheduler;
 
 /** Jobs that do not run on a real node. {@link JobPromiseTests} has all causes in virtual time. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -128,14 +135,101 @@ class JobProblemTests {
         try {
             node().withUserConfiguration(Scheduling.class)
                     .withBean("yearly", Yearly.class)
-                    .withBean(SchedulingConfigurer.class, () -> tasks -> tasks.setScheduler(executor))
+                    .withBean("threads", SchedulingConfigurer.class, () -> tasks -> tasks.setScheduler(executor))
                     .run(context -> {
                         assertThat(threads).singleElement().matches(Thread::isAlive);
-                        assertThat(output).contains("The job yearly.close has a timeout", "newScheduledThreadPool");
+                        assertThat(output)
+                                .contains(
+                                        "The job yearly.close has a timeout",
+                                        "SchedulingConfigurer [threads]",
+                                        "newScheduledThreadPool");
                     });
         } finally {
             executor.shutdownNow();
         }
+    }
+
+    @Test
+    void aWrappedSchedulerIsStartedAndNamed(CapturedOutput output) {
+        ThreadPoolTaskScheduler pool = new ThreadPoolTaskScheduler();
+        pool.initialize();
+        try {
+            node().withUserConfiguration(Scheduling.class)
+                    .withBean("yearly", Yearly.class)
+                    .withBean("secured", TaskScheduler.class, () -> new DelegatingSecurityContextTaskScheduler(pool))
+                    .run(context -> {
+                        assertThat(pool.getPoolSize()).isOne();
+                        assertThat(output).contains("The job yearly.close has a timeout", "scheduler bean 'secured'");
+                    });
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    @Test
+    void theSchedulerIsNotCalledUnderTheLockOfTheRegistrar() {
+        List<Boolean> locked = new CopyOnWriteArrayList<>();
+        node().withUserConfiguration(Scheduling.class)
+                .withBean(Frequent.class)
+                .withBean(
+                        SchedulingConfigurer.class,
+                        () -> registrar -> registrar.setTaskScheduler(new NoOpTaskScheduler() {
+                            @Override
+                            public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
+                                locked.add(Thread.holdsLock(registrar));
+                                return super.scheduleAtFixedRate(task, period);
+                            }
+                        }))
+                .run(context -> assertThat(locked).containsExactly(false));
+    }
+
+    @Test
+    void aBeanThatSpringHasNotScheduledIsNamed(CapturedOutput output) {
+        node().withUserConfiguration(Scheduling.class)
+                .withBean("billing", Billing.class)
+                .withBean("once", Once.class)
+                .withBean("scheduler", SchedulerWithJob.class)
+                .run(context -> assertThat(output.getAll().lines())
+                        .filteredOn(line -> line.contains("has not become a job"))
+                        .singleElement()
+                        .asString()
+                        .contains("WARN", "purge of the bean 'scheduler'"));
+    }
+
+    @Test
+    void aTaskThatReachesTheSchedulerInAWrapperIsNamedAndIsNoJob(CapturedOutput output) {
+        withScheduler().run(context -> {
+            JobRegistrar registrar = new JobRegistrar();
+            registrar.setBeanFactory(context.getBeanFactory());
+            registrar.setTaskScheduler(context.getBean(ThreadPoolTaskScheduler.class));
+            CronTask wrapping = new CronTask(() -> {}, "@yearly") {
+                @Override
+                public Runnable getRunnable() {
+                    return super.getRunnable()::run;
+                }
+            };
+            Method method = Yearly.class.getDeclaredMethod("close");
+            JobOptions options = new JobOptions(
+                    "wrapped",
+                    "",
+                    method.getAnnotation(LeaderOnly.class).catchUp(),
+                    false,
+                    Duration.ZERO,
+                    false,
+                    false);
+
+            registrar.declare(
+                    new JobRegistrar.Declaration(options, method, null, false),
+                    () -> registrar.scheduleCronTask(wrapping));
+
+            assertThat(output)
+                    .contains("The job wrapped has no run records")
+                    .doesNotContain("The job billing.bill has no");
+            await().until(() -> context.getBean(ScheduledJobs.class)
+                    .find("wrapped")
+                    .filter(JobStatus::declared)
+                    .isEmpty());
+        });
     }
 
     @Test
@@ -207,6 +301,28 @@ class JobProblemTests {
         @LeaderOnly
         @Scheduled(cron = "${remind.cron:-}")
         void remind() {}
+    }
+
+    static class Frequent {
+
+        @LeaderOnly
+        @Scheduled(fixedRate = 1000)
+        void poll() {}
+    }
+
+    /** Spring does not look for scheduled methods in a scheduler. */
+    static class SchedulerWithJob extends NoOpTaskScheduler {
+
+        @LeaderOnly
+        @Scheduled(cron = "@daily")
+        void purge() {}
+    }
+
+    static class Once {
+
+        @LeaderOnly
+        @Scheduled(initialDelayString = "PT1H")
+        void warmUp() {}
     }
 
     static class Yearly {

@@ -9,7 +9,7 @@ import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.timers.JobRunner;
-import io.omnipaxos.internal.timers.TimerCalls;
+import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -40,11 +40,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
-import org.springframework.util.ReflectionUtils;
 
 /** Gives a job an ordinary {@link Run} on the calling thread, without a claim in the log. It finds jobs whether or not they have timers. */
 final class DirectRuns implements JobRunner {
@@ -86,13 +84,11 @@ final class DirectRuns implements JobRunner {
         SortedMap<String, Target> jobs = new TreeMap<>();
         OwnAnnotations.beansIn(beans).forEach((bean, type) -> {
             if (!ScopedProxyUtils.isScopedTarget(bean)) {
-                ReflectionUtils.MethodFilter isJob =
-                        method -> rules.otherwise(type, method) != null && TimerCalls.isScheduled(method);
-                for (Method method : MethodIntrospector.selectMethods(type, isJob)) {
-                    String leadership = new LeadershipNames(beans).resolve(rules.name(type, method));
-                    String name = JobMethod.of(bean, type, method, new EmbeddedValueResolver(beans))
-                            .name();
-                    jobs.putIfAbsent(name, new Target(bean, method, leadership));
+                for (ScheduledMethod scheduled : rules.scheduled(type)) {
+                    String leadership = new LeadershipNames(beans).resolve(rules.name(type, scheduled.method()));
+                    jobs.putIfAbsent(
+                            scheduled.jobName(bean, new EmbeddedValueResolver(beans)),
+                            new Target(bean, scheduled.method(), leadership));
                 }
             }
         });

@@ -12,28 +12,41 @@ import io.omnipaxos.internal.jobs.runtime.JobWork;
 import io.omnipaxos.internal.jobs.runtime.SpringTimes;
 import io.omnipaxos.internal.jobs.runtime.TimerBinding;
 import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.guard.LeaderOnlyRules;
+import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
@@ -54,7 +67,13 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     /** Jobs that Spring registers before it has a scheduler. */
-    private final IdentityHashMap<Task, Declaration> pending = new IdentityHashMap<>();
+    private final Map<Task, Declaration> pending = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    /** The methods whose tasks have arrived together with a scheduler. */
+    private final Set<Method> received = ConcurrentHashMap.newKeySet();
+
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<@Nullable Redirect> redirecting = new ThreadLocal<>();
 
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Declaration> declaring = new ThreadLocal<>();
@@ -101,18 +120,15 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
     private @Nullable ScheduledTask schedule(Task task, Supplier<@Nullable ScheduledTask> registration) {
         Declaration declared = declaring.get();
         declaring.remove();
-        Declaration declaration;
-        synchronized (this) {
-            declaration = declared == null ? pending.remove(task) : declared;
-            if (declaration != null && getScheduler() == null) {
-                pending.put(task, declaration);
-                return registration.get();
-            }
-        }
+        Declaration declaration = declared == null ? pending.remove(task) : declared;
         if (declaration == null) {
             return registration.get();
         }
-        // Outside the lock, because it may create beans.
+        if (getScheduler() == null) {
+            pending.put(task, declaration);
+            return registration.get();
+        }
+        received.add(declaration.method());
         BeanFactory beans = Objects.requireNonNull(beanFactory);
         NodeJobs jobs = NodeJobs.in(beans);
         Timers timers =
@@ -124,13 +140,66 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         if (timer == null && adjusted == null) {
             return registration.get();
         }
-        synchronized (this) {
-            TaskScheduler scheduler = Objects.requireNonNull(getScheduler());
-            setTaskScheduler(new Redirecting(scheduler, task.getRunnable(), timer, adjusted));
-            try {
-                return registration.get();
-            } finally {
-                setTaskScheduler(scheduler);
+        installRedirection();
+        Redirect redirect = new Redirect(task.getRunnable(), timer, adjusted, new AtomicBoolean());
+        Redirect outer = redirecting.get();
+        redirecting.set(redirect);
+        ScheduledTask scheduled;
+        try {
+            scheduled = registration.get();
+        } finally {
+            redirecting.set(outer);
+        }
+        if (!redirect.applied().get()) {
+            // Spring's timer calls the method itself, so the job would run it a second time.
+            if (timer != null) {
+                timer.binding().cancel();
+            }
+            LOGGER.warn(
+                    "The job {} has no run records and no timeout, because Spring has passed another task to the scheduler"
+                            + " than it has registered. Use a version of Spring Boot that this release supports",
+                    declaration.options().name());
+        }
+        return scheduled;
+    }
+
+    /** Spring reads its scheduler from a field, so the stand-in stays there. */
+    private synchronized void installRedirection() {
+        TaskScheduler scheduler = Objects.requireNonNull(super.getScheduler());
+        if (!(scheduler instanceof Redirecting)) {
+            setTaskScheduler(new Redirecting(scheduler, redirecting));
+        }
+    }
+
+    @Override
+    public @Nullable TaskScheduler getScheduler() {
+        TaskScheduler scheduler = super.getScheduler();
+        return scheduler instanceof Redirecting standIn ? standIn.scheduler() : scheduler;
+    }
+
+    /** Spring calls this to schedule the tasks of all singletons. */
+    @Override
+    public void afterPropertiesSet() {
+        super.afterPropertiesSet();
+        if (beanFactory instanceof ConfigurableListableBeanFactory beans) {
+            OwnAnnotations.beansIn(beans).keySet().forEach(bean -> verify(beans, bean));
+        }
+    }
+
+    /** A lazy bean, a factory bean and a mock have no proxy among the singletons. */
+    private void verify(ConfigurableListableBeanFactory beans, String bean) {
+        Object singleton = beans.getSingleton(bean);
+        if (singleton == null || !AopUtils.isAopProxy(singleton)) {
+            return;
+        }
+        for (ScheduledMethod method : new LeaderOnlyRules().scheduled(AopProxyUtils.ultimateTargetClass(singleton))) {
+            if (!received.contains(method.method()) && method.needsTimer(new EmbeddedValueResolver(beans))) {
+                LOGGER.warn(
+                        "The scheduled method {} of the bean '{}' has not become a job, so it does not run or has no run records."
+                                + " Move it to a bean that is neither a scheduler nor used by a post-processor, or else"
+                                + " use a version of Spring Boot that this release supports",
+                        method.method().getName(),
+                        bean);
             }
         }
     }
@@ -144,10 +213,7 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
     private record Timer(TimerBinding binding, TaskScheduler timekeeper, Runnable trigger) {}
 
     private Timer add(NodeJobs jobs, Task task, Declaration declaration, Timers timers, boolean atStartup) {
-        TaskScheduler scheduler;
-        synchronized (this) {
-            scheduler = Objects.requireNonNull(getScheduler());
-        }
+        TaskScheduler scheduler = Objects.requireNonNull(getScheduler());
         TaskScheduler target = scheduler instanceof TaskSchedulerRouter
                 ? new Routing(Objects.requireNonNull(beanFactory)).targetOf(task.getRunnable())
                 : scheduler;
@@ -172,12 +238,12 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
                     "Use a period of at least ten seconds, or a cron expression such as \"*/5 * * * * *\".")));
         }
         SchedulerThreads threads = new SchedulerThreads(target);
-        threads.start();
-        if (threads.isFixed() && !declaration.options().timeout().isZero()) {
+        if (!declaration.options().timeout().isZero() && !threads.replacesThreads() && !threads.runsNothing()) {
             LOGGER.warn(
-                    "The job {} has a timeout, but a run that ignores it keeps a thread that the executor of its scheduler cannot"
-                            + " replace. Use Executors.newScheduledThreadPool or a ThreadPoolTaskScheduler",
-                    declaration.options().name());
+                    "The job {} has a timeout, but a run that ignores it keeps a thread that {} is not known to replace."
+                            + " Use a ThreadPoolTaskScheduler or Executors.newScheduledThreadPool",
+                    declaration.options().name(),
+                    describe(target));
         }
         if (task instanceof IntervalTask && schedule.isRecorded() && threads.wrapsOnlyPeriodicTasks()) {
             LOGGER.warn(
@@ -202,9 +268,29 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         if (own == null || !schedule.isRecorded() || threads.runsNothing()) {
             return new Timer(binding, scheduler, launcher.inPlaceOfTask(binding::fire));
         }
+        launcher.startThread();
         ConcurrentTaskScheduler timekeeper = new ConcurrentTaskScheduler(own);
         timekeeper.setClock(clock);
         return new Timer(binding, timekeeper, launcher.inPlaceOfTask(binding::fire));
+    }
+
+    /** Names the bean that the application has to change. */
+    private String describe(TaskScheduler scheduler) {
+        Object executor =
+                scheduler instanceof ConcurrentTaskScheduler adapter ? adapter.getConcurrentExecutor() : scheduler;
+        if (beanFactory instanceof ConfigurableListableBeanFactory beans) {
+            for (String name : beans.getSingletonNames()) {
+                Object bean = beans.getSingleton(name);
+                if (bean == scheduler || bean == executor) {
+                    return "the scheduler bean '" + name + "'";
+                }
+            }
+            List<String> configurers = List.of(beans.getBeanNamesForType(SchedulingConfigurer.class, true, false));
+            if (!(getScheduler() instanceof TaskSchedulerRouter) && !configurers.isEmpty()) {
+                return "the scheduler of the SchedulingConfigurer " + configurers;
+            }
+        }
+        return "the scheduler " + executor.getClass().getName();
     }
 
     /** Finds the scheduler that Spring's router selects for a task. */
@@ -224,25 +310,36 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
     }
 
     /**
-     * Stands in for the scheduler while Spring schedules one job.
+     * What replaces the task that Spring is scheduling.
      *
      * @param timer null if the job has no run records
      * @param adjusted replaces Spring's trigger, unless it is null
      */
-    private record Redirecting(
-            TaskScheduler scheduler,
-            Runnable job,
-            @Nullable Timer timer,
-            @Nullable Trigger adjusted) implements TaskScheduler {
+    private record Redirect(
+            Runnable task, @Nullable Timer timer, @Nullable Trigger adjusted, AtomicBoolean applied) {}
+
+    /** Stands in for the scheduler, and passes on all tasks but that of the calling thread's job. */
+    private record Redirecting(TaskScheduler scheduler, ThreadLocal<@Nullable Redirect> current)
+            implements TaskScheduler {
 
         private <F extends @Nullable ScheduledFuture<?>> F redirect(
                 Runnable task, BiFunction<TaskScheduler, Runnable, F> scheduling) {
-            if (timer == null || task != job) {
+            Redirect redirect = redirectOf(task);
+            if (redirect != null) {
+                redirect.applied().set(true);
+            }
+            Timer timer = redirect == null ? null : redirect.timer();
+            if (timer == null) {
                 return scheduling.apply(scheduler, task);
             }
             F future = scheduling.apply(timer.timekeeper(), timer.trigger());
             timer.binding().scheduledAs(future);
             return future;
+        }
+
+        private @Nullable Redirect redirectOf(Runnable task) {
+            Redirect redirect = current.get();
+            return redirect != null && redirect.task() == task ? redirect : null;
         }
 
         @Override
@@ -253,7 +350,8 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         @Override
         @SuppressWarnings("NullAway") // A trigger without any time has no future.
         public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-            Trigger used = adjusted != null && task == job ? adjusted : trigger;
+            Redirect redirect = redirectOf(task);
+            Trigger used = redirect == null ? trigger : Objects.requireNonNullElse(redirect.adjusted(), trigger);
             return redirect(task, (target, runnable) -> target.schedule(runnable, used));
         }
 

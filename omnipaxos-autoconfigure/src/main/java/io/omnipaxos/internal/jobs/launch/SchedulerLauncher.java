@@ -2,7 +2,9 @@ package io.omnipaxos.internal.jobs.launch;
 
 import io.omnipaxos.internal.jobs.runtime.Launcher;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.SchedulingAwareRunnable;
@@ -43,6 +45,25 @@ public record SchedulerLauncher(TaskScheduler scheduler, SchedulerThreads thread
     @Override
     public Object pool() {
         return threads.scheduler();
+    }
+
+    /**
+     * Has the scheduler start the thread that Spring's timer would have started. Unless it is a daemon, that thread keeps an
+     * application without a web server running. No task runs.
+     */
+    void startThread() {
+        try {
+            if (!threads.start()) {
+                Future<?> never = scheduler.schedule(
+                        inPlaceOfTask(() -> {}), clock.instant().plus(Duration.ofDays(1)));
+                // A mock returns no future.
+                if (never != null) {
+                    never.cancel(false);
+                }
+            }
+        } catch (RejectedExecutionException | IllegalStateException | UnsupportedOperationException unusable) {
+            // The job reports a scheduler that rejects its runs.
+        }
     }
 
     /** Keeps the qualifier that selects the scheduler, and the name that logs and task decorators show. */

@@ -3,12 +3,16 @@ package io.omnipaxos.internal.jobs.launch;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
@@ -20,6 +24,11 @@ import org.springframework.util.ReflectionUtils;
 
 /** What is known about the threads of a job's scheduler, which is nothing unless it is one of Spring's. */
 public record SchedulerThreads(TaskScheduler scheduler) {
+
+    /** Pools have no atomic increment, and their methods may be the application's. One caller at a time applies all changes. */
+    private static final Queue<Runnable> RESIZES = new ConcurrentLinkedQueue<>();
+
+    private static final AtomicBoolean RESIZING = new AtomicBoolean();
 
     /** Whether the application has turned scheduling off. Such a scheduler cancels every timer. */
     boolean runsNothing() {
@@ -47,46 +56,50 @@ public record SchedulerThreads(TaskScheduler scheduler) {
                 && (own.contains("scheduleAtFixedRate") || own.contains("scheduleWithFixedDelay"));
     }
 
-    /**
-     * Starts a thread of the pool, as scheduling a task would. That thread keeps an application without a web server running, and the
-     * timer of a job does not start it, because it runs elsewhere.
-     */
-    void start() {
-        try {
-            ScheduledThreadPoolExecutor pool = pool();
-            if (pool != null && pool.getPoolSize() == 0) {
-                pool.prestartCoreThread();
-            } else if (scheduler instanceof ConcurrentTaskScheduler adapter && isFixed()) {
-                adapter.getConcurrentExecutor().execute(() -> {});
-            }
-        } catch (IllegalStateException | RejectedExecutionException unusable) {
-            // A subclass may run its tasks without the pool, and a job reports a scheduler that rejects it.
+    /** Starts a thread of the pool, as scheduling a task would. Returns false if the pool is not known. */
+    boolean start() {
+        ScheduledThreadPoolExecutor pool = pool();
+        if (pool != null && pool.getPoolSize() == 0) {
+            pool.prestartCoreThread();
         }
+        return pool != null;
     }
 
-    /** Whether the scheduler has an executor that cannot get spare threads, such as a single-thread one. */
-    boolean isFixed() {
-        return scheduler instanceof ConcurrentTaskScheduler adapter
-                && adapter.getConcurrentExecutor() instanceof ScheduledExecutorService
-                && pool() == null;
+    /** Whether other runs are known to get a thread while an abandoned run keeps its own. */
+    boolean replacesThreads() {
+        return pool() != null || target() instanceof SimpleAsyncTaskScheduler;
     }
 
     /** Makes up for threads that abandoned runs hold, or takes that back with a negative count. */
     public void addSpares(int count) {
         ScheduledThreadPoolExecutor pool = pool();
         if (pool != null) {
-            synchronized (pool) {
-                pool.setCorePoolSize(Math.max(1, pool.getCorePoolSize() + count));
+            RESIZES.add(() -> pool.setCorePoolSize(Math.max(1, pool.getCorePoolSize() + count)));
+        }
+        while (!RESIZES.isEmpty() && RESIZING.compareAndSet(false, true)) {
+            try {
+                Optional.ofNullable(RESIZES.poll()).ifPresent(Runnable::run);
+            } finally {
+                RESIZING.set(false);
             }
         }
     }
 
+    private Object target() {
+        return Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(scheduler), scheduler);
+    }
+
     private @Nullable ScheduledThreadPoolExecutor pool() {
+        Object target = target();
         Object executor = null;
-        if (scheduler instanceof ThreadPoolTaskScheduler pooled) {
-            executor = pooled.getScheduledExecutor();
-        } else if (scheduler instanceof ConcurrentTaskScheduler adapter) {
-            executor = adapter.getConcurrentExecutor();
+        try {
+            if (target instanceof ThreadPoolTaskScheduler pooled) {
+                executor = pooled.getScheduledExecutor();
+            } else if (target instanceof ConcurrentTaskScheduler adapter) {
+                executor = adapter.getConcurrentExecutor();
+            }
+        } catch (IllegalStateException notInitialized) {
+            // A subclass may run its tasks without the pool.
         }
         return executor instanceof ScheduledThreadPoolExecutor pool ? pool : null;
     }
