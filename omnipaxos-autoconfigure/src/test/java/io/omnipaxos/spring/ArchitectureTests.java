@@ -15,6 +15,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -23,6 +24,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.outcome.RunFacts;
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaseState;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Timer;
 import java.util.stream.Stream;
+import org.springframework.beans.DirectFieldAccessor;
 
 @AnalyzeClasses(
         packages = {"io.omnipaxos.spring", "io.omnipaxos.internal"},
@@ -172,6 +175,19 @@ class ArchitectureTests {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.hc..", "io.omnipaxos.spring.http.core5..");
+
+    /** A callback is a method of the application. */
+    @ArchTest
+    static final ArchRule oneClassAccessesNonPublicMembers = noClasses()
+            .that(not(belongToAnyOf(NonPublicMember.class)))
+            .and()
+            .doNotHaveFullyQualifiedName("io.omnipaxos.spring.callback.Callback")
+            .should()
+            .accessTargetWhere(JavaAccess.Predicates.target(nameMatching(
+                    "(make|set|trySet)Accessible|privateLookupIn|forDirectFieldAccess|initDirectFieldAccess")))
+            .orShould()
+            .dependOnClassesThat()
+            .areAssignableTo(DirectFieldAccessor.class);
 
     private static ArchRule usesOnly(String layer, String... lower) {
         String[] allowed = Stream.concat(Stream.of(layer), Stream.of(lower))

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.internal.transaction.Listeners;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -56,10 +57,8 @@ final class ManagerListener implements TransactionExecutionListener {
         if (manager instanceof DataSourceTransactionManager jdbc) {
             dataSource = jdbc.getDataSource();
         } else {
-            Method getter = ReflectionUtils.findMethod(manager.getClass(), "getDataSource");
-            if (getter != null) {
-                ReflectionUtils.makeAccessible(getter);
-            }
+            Method getter = NonPublicMember.methodOf(manager, "getDataSource");
+
             dataSource = getter == null ? null : ReflectionUtils.invokeMethod(getter, manager);
         }
         return dataSource instanceof DataSource found ? new FencedDatabase(found) : null;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import java.lang.reflect.Method;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.util.ReflectionUtils;
@@ -11,9 +12,9 @@ final class AutoStartup {
 
     /** Disables automatic startup if the component has a setter for it, and returns whether it is now disabled. */
     static boolean disable(SmartLifecycle component) {
-        Method setter = ReflectionUtils.findMethod(component.getClass(), "setAutoStartup", boolean.class);
+        Method setter = NonPublicMember.methodOf(component, "setAutoStartup", boolean.class);
         if (setter != null) {
-            ReflectionUtils.makeAccessible(setter);
+
             ReflectionUtils.invokeMethod(setter, component, false);
         }
         return !component.isAutoStartup();

@@ -1,11 +1,12 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.beans.DirectFieldAccessor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.util.ReflectionUtils;
 
@@ -15,16 +16,18 @@ import org.springframework.util.ReflectionUtils;
  */
 final class ContainerRegistry {
 
-    private static final String REFRESHED = "contextRefreshed";
-
-    /** Only Kafka's registry has this setting. */
-    private static final String ALWAYS_STARTS = "alwaysStartAfterRefresh";
-
     private final SmartLifecycle registry;
     private final Set<SmartLifecycle> excluded = ConcurrentHashMap.newKeySet();
 
     ContainerRegistry(SmartLifecycle registry) {
         this.registry = registry;
+    }
+
+    /** Whether {@link #startOthers} can leave containers out. */
+    boolean canExclude() {
+        return containersGetter() != null
+                && NonPublicMember.REGISTRY_REFRESHED.isIn(registry)
+                && !NonPublicMember.REGISTRY_ALWAYS_STARTS.isMissingIn(registry);
     }
 
     void exclude(SmartLifecycle container) {
@@ -33,19 +36,20 @@ final class ContainerRegistry {
 
     /** Starts the registry and the containers that it would start, except for the excluded ones. */
     void startOthers() {
-        DirectFieldAccessor fields = new DirectFieldAccessor(registry);
-        Method containers = ReflectionUtils.findMethod(registry.getClass(), "getListenerContainers");
-        if (containers == null || !flag(fields, REFRESHED, false) || !flag(fields, ALWAYS_STARTS, true)) {
+        Method containers = containersGetter();
+        if (containers == null
+                || !Boolean.TRUE.equals(NonPublicMember.REGISTRY_REFRESHED.read(registry))
+                || Boolean.FALSE.equals(NonPublicMember.REGISTRY_ALWAYS_STARTS.read(registry))) {
             registry.start();
             return;
         }
-        fields.setPropertyValue(REFRESHED, false);
+        NonPublicMember.REGISTRY_REFRESHED.write(registry, false);
         try {
             registry.start();
         } finally {
-            fields.setPropertyValue(REFRESHED, true);
+            NonPublicMember.REGISTRY_REFRESHED.write(registry, true);
         }
-        ReflectionUtils.makeAccessible(containers);
+
         for (Object each : (Collection<?>) Objects.requireNonNull(ReflectionUtils.invokeMethod(containers, registry))) {
             if (each instanceof SmartLifecycle container
                     && !container.isAutoStartup()
@@ -55,7 +59,7 @@ final class ContainerRegistry {
         }
     }
 
-    private static boolean flag(DirectFieldAccessor fields, String name, boolean ifMissing) {
-        return fields.isReadableProperty(name) ? Boolean.TRUE.equals(fields.getPropertyValue(name)) : ifMissing;
+    private @Nullable Method containersGetter() {
+        return NonPublicMember.methodOf(registry, "getListenerContainers");
     }
 }

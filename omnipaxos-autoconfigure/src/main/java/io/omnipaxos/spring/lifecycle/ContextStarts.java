@@ -41,27 +41,47 @@ final class ContextStarts {
         beanNames.add(beanName);
     }
 
-    void excludeContainer(Object registry, SmartLifecycle container) {
+    void excludeContainer(Object registry, SmartLifecycle container, String description) {
         if (registry instanceof SmartLifecycle lifecycle) {
-            registries
-                    .computeIfAbsent(registry, key -> new ContainerRegistry(lifecycle))
-                    .exclude(container);
+            ContainerRegistry known = registries.computeIfAbsent(registry, key -> new ContainerRegistry(lifecycle));
+            known.exclude(container);
+            if (!known.canExclude() && !NativeDetector.inNativeImage()) {
+                warn(
+                        description,
+                        "the state of " + registry.getClass().getName() + " is not accessible",
+                        "Use the version of that library which a supported Spring Boot release manages");
+            }
         }
     }
 
-    /** Takes effect from the next start or stop. Has none with another kind of processor, or in a native image. */
+    /** Takes effect from the next start or stop. Has none in a native image, and warns of another kind of processor. */
     void install() {
-        if (!installed
-                && !NativeDetector.inNativeImage()
-                && beanFactory.getSingleton(AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME)
-                        instanceof DefaultLifecycleProcessor processor) {
-            installed = true;
-            try {
-                processor.setBeanFactory(proxy(ConfigurableListableBeanFactory.class, beanFactory, this::lookUp));
-            } catch (ClassCastException refused) {
-                LOGGER.debug("The lifecycle processor requires a specific class of bean factory", refused);
-            }
+        String name = AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME;
+        Object processor = beanFactory.getSingleton(name);
+        if (installed || processor == null || NativeDetector.inNativeImage()) {
+            return;
         }
+        installed = true;
+        try {
+            if (processor instanceof DefaultLifecycleProcessor standard) {
+                standard.setBeanFactory(proxy(ConfigurableListableBeanFactory.class, beanFactory, this::lookUp));
+                return;
+            }
+        } catch (ClassCastException refused) {
+            LOGGER.debug("The lifecycle processor requires a specific class of bean factory", refused);
+        }
+        warn(
+                "the leader-only components",
+                "the bean '" + name + "' cannot be told to skip them",
+                "Use a plain DefaultLifecycleProcessor");
+    }
+
+    private static void warn(String components, String reason, String action) {
+        LOGGER.warn(
+                "An explicit start of the context also starts {} on a follower for a moment, because {}. {}",
+                components,
+                reason,
+                action);
     }
 
     private @Nullable Object lookUp(MethodInvocation call) throws Throwable {

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.spring.lifecycle.LeaderOnlyEndpoints.Handlers;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -10,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.jms.annotation.JmsListenerConfigurer;
 import org.springframework.jms.config.JmsListenerConfigUtils;
@@ -64,6 +64,7 @@ public final class JmsContainers implements JmsListenerConfigurer {
                     description);
         }
         if (container instanceof SimpleMessageListenerContainer) {
+            NonPublicMember.JMS_CONSUMERS.require(container, description);
             LOGGER.warn(
                     "While it stops, {} can reject a message until the broker's delivery limit is reached. Use a"
                             + " DefaultMessageListenerContainer, or configure a redelivery delay",
@@ -115,8 +116,7 @@ public final class JmsContainers implements JmsListenerConfigurer {
             if (!container.isRunning()) {
                 container.shutdown();
                 if (container instanceof SimpleMessageListenerContainer) {
-                    // It keeps its closed consumers, and has no public method that makes it create new ones.
-                    new DirectFieldAccessor(container).setPropertyValue("consumers", null);
+                    NonPublicMember.JMS_CONSUMERS.write(container, null);
                 }
             }
         }

@@ -108,7 +108,7 @@ public final class LeaderOnlyEndpoints {
         if (!AutoStartup.disable(container)) {
             LOGGER.warn("Automatic startup of {} cannot be disabled; followers may receive messages", description);
         }
-        lifecycles.contextStarts().excludeContainer(registry, container);
+        lifecycles.contextStarts().excludeContainer(registry, container, description);
         LifecycleGroup group = lifecycles.group(name, description);
         Member member = ListenerContainers.protect(description, container, group)
                 .orElseGet(() -> Member.of(description, container));

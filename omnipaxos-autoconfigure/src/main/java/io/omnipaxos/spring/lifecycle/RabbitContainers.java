@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.spring.lifecycle.LeaderOnlyEndpoints.Handlers;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.amqp.ImmediateRequeueAmqpException;
@@ -67,6 +67,8 @@ public final class RabbitContainers implements RabbitListenerConfigurer {
 
     static Member protect(String description, SmartLifecycle component, LifecycleGroup group) {
         AbstractMessageListenerContainer container = (AbstractMessageListenerContainer) component;
+        NonPublicMember.RABBIT_ADVICE_CHAIN.require(container, description);
+        NonPublicMember.RABBIT_EVENT_PUBLISHER.require(container, description);
         if (container.getAcknowledgeMode().isAutoAck()) {
             LOGGER.warn(
                     "The acknowledge mode of {} is NONE, so a change of leader loses its prefetched messages. Use AUTO or"
@@ -78,11 +80,11 @@ public final class RabbitContainers implements RabbitListenerConfigurer {
         // Outermost, because a retry interceptor would discard the message after its last attempt.
         MethodInterceptor outermost = call -> gate.deliver(call::proceed);
         container.setAdviceChain(Stream.concat(Stream.of(outermost), Stream.of((Advice[])
-                        Objects.requireNonNull(read(container, "getAdviceChain"))))
+                        Objects.requireNonNull(NonPublicMember.RABBIT_ADVICE_CHAIN.read(container))))
                 .toArray(Advice[]::new));
         // Only this event tells a container that has given up from one that was stopped.
         AtomicBoolean aborted = new AtomicBoolean();
-        var publisher = (ApplicationEventPublisher) read(container, "getApplicationEventPublisher");
+        var publisher = (ApplicationEventPublisher) NonPublicMember.RABBIT_EVENT_PUBLISHER.read(container);
         container.setApplicationEventPublisher(event -> {
             if (event instanceof ListenerContainerConsumerFailedEvent failure && failure.isFatal()) {
                 aborted.set(true);
@@ -94,13 +96,5 @@ public final class RabbitContainers implements RabbitListenerConfigurer {
         return Member.of(description, container)
                 .beforeStart(() -> aborted.set(false))
                 .failedIf(() -> aborted.get() && !container.isRunning());
-    }
-
-    /** Calls a protected getter. */
-    private static @Nullable Object read(AbstractMessageListenerContainer container, String name) {
-        Method getter =
-                Objects.requireNonNull(ReflectionUtils.findMethod(AbstractMessageListenerContainer.class, name));
-        ReflectionUtils.makeAccessible(getter);
-        return ReflectionUtils.invokeMethod(getter, container);
     }
 }

@@ -1,19 +1,16 @@
 package io.omnipaxos.spring.propagation;
 
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.leadership.WorkContext;
-import java.lang.reflect.Field;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.SyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
@@ -22,8 +19,6 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Adds a task decorator around the one that an executor already has. A {@code TaskDecorator} bean would disable the
@@ -33,25 +28,12 @@ final class ExecutorPropagation {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ExecutorPropagation.class);
 
-    private static final ClassLoader LOADER = ExecutorPropagation.class.getClassLoader();
-
     private static final List<Decoratable<?>> TYPES = List.of(
             new Decoratable<>(ThreadPoolTaskExecutor.class, ThreadPoolTaskExecutor::setTaskDecorator),
             new Decoratable<>(ThreadPoolTaskScheduler.class, ThreadPoolTaskScheduler::setTaskDecorator),
             new Decoratable<>(SimpleAsyncTaskExecutor.class, SimpleAsyncTaskExecutor::setTaskDecorator),
             new Decoratable<>(ConcurrentTaskExecutor.class, ConcurrentTaskExecutor::setTaskDecorator),
             new Decoratable<>(TaskExecutorAdapter.class, TaskExecutorAdapter::setTaskDecorator));
-
-    private static final @Nullable Field ADAPTED =
-            ReflectionUtils.findField(TaskExecutorAdapter.class, "concurrentExecutor");
-
-    private static final String SECURITY_WRAPPER =
-            "org.springframework.security.concurrent.DelegatingSecurityContextExecutor";
-
-    /** Spring Security's wrappers submit to this executor on the calling thread. */
-    private static final @Nullable Field SECURED = ClassUtils.isPresent(SECURITY_WRAPPER, LOADER)
-            ? ReflectionUtils.findField(ClassUtils.resolveClassName(SECURITY_WRAPPER, LOADER), "delegate")
-            : null;
 
     /** Whether the tasks of an executor inherit the context. */
     enum Inheritance {
@@ -75,8 +57,8 @@ final class ExecutorPropagation {
      * executor behind a proxy or behind Spring Security's wrapper. Restores a decorator that the application has replaced.
      */
     static Inheritance fence(Object executor, String beanName) {
-        Object inner = SECURED != null && SECURED.getDeclaringClass().isInstance(executor)
-                ? read(SECURED, executor)
+        Object inner = NonPublicMember.SECURED_EXECUTOR.isIn(executor)
+                ? NonPublicMember.SECURED_EXECUTOR.read(executor)
                 : AopProxyUtils.getSingletonTarget(executor);
         if (inner != null) {
             return fence(inner, beanName);
@@ -128,44 +110,28 @@ final class ExecutorPropagation {
         if (executor instanceof ConcurrentTaskExecutor adapter) {
             return poolOf(adapter.getConcurrentExecutor());
         }
-        if (executor instanceof TaskExecutorAdapter && ADAPTED != null) {
-            return poolOf(read(ADAPTED, executor));
+        if (executor instanceof TaskExecutorAdapter) {
+            return poolOf(NonPublicMember.ADAPTED_EXECUTOR.read(executor));
         }
         return executor instanceof ThreadPoolExecutor pool ? pool : null;
     }
 
-    private static @Nullable Object read(Field field, Object executor) {
-        ReflectionUtils.makeAccessible(field);
-        return ReflectionUtils.getField(field, executor);
-    }
-
-    static void registerHints(RuntimeHints hints) {
-        Stream.concat(TYPES.stream().map(Decoratable::field), Stream.of(ADAPTED, SECURED))
-                .filter(Objects::nonNull)
-                .forEach(hints.reflection()::registerField);
-    }
-
     private record Decoratable<E>(Class<E> type, BiConsumer<E, TaskDecorator> setter) {
-
-        /** Spring has no getter for the decorator. */
-        @Nullable
-        Field field() {
-            return ReflectionUtils.findField(type, "taskDecorator");
-        }
 
         /** Returns whether the tasks of {@code execute} now inherit the context. */
         boolean decorate(Object executor, String beanName, boolean alsoScheduler) {
-            Field field = field();
-            if (field == null) {
+            // A pool that cannot be inspected may have a priority queue.
+            if (!NonPublicMember.TASK_DECORATOR.isIn(executor)
+                    || NonPublicMember.ADAPTED_EXECUTOR.isMissingIn(executor)) {
                 if (!alsoScheduler) {
                     LOGGER.warn(
-                            "Tasks of the executor '{}' do not inherit fencing tokens, because its task decorator cannot be read."
+                            "Tasks of the executor '{}' do not inherit fencing tokens, because its settings cannot be read."
                                     + " Wrap them with WorkContext.current().wrap(task)",
                             beanName);
                 }
                 return false;
             }
-            TaskDecorator existing = (TaskDecorator) read(field, executor);
+            TaskDecorator existing = (TaskDecorator) NonPublicMember.TASK_DECORATOR.read(executor);
             if (existing instanceof Propagating) {
                 return true;
             }

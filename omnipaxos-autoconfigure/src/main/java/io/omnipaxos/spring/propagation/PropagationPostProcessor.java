@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.propagation;
 
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
@@ -48,7 +49,7 @@ public final class PropagationPostProcessor implements BeanPostProcessor, AopInf
 
         @Override
         public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-            ExecutorPropagation.registerHints(hints);
+            NonPublicMember.registerHints(hints.reflection(), classLoader);
         }
     }
 }
