@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Indexes the assignments of the table by token and by group. A group is balanced by itself: the ordinary names are one, the
+ * Indexes the assignments of the table by group. A group is balanced by itself: the ordinary names are one, the
  * keys of each keyed job are one, and the keyed jobs' own names are one. Used under the monitor.
  */
 final class Holdings {
@@ -21,7 +21,6 @@ final class Holdings {
     static final String ORDINARY = "";
 
     private final Map<String, Group> groups = new HashMap<>();
-    private final Map<Long, Assignment> byToken = new HashMap<>();
 
     private static final class Group {
         private final Map<String, Assignment> assignments;
@@ -48,11 +47,9 @@ final class Holdings {
                 assignment == null ? group.assignments.remove(name) : group.assignments.put(name, assignment);
         if (!Objects.equals(before, assignment)) {
             if (before != null) {
-                byToken.remove(before.token());
                 group.loads.computeIfPresent(before.session(), (session, load) -> load == 1 ? null : load - 1);
             }
             if (assignment != null) {
-                byToken.put(assignment.token(), assignment);
                 group.loads.merge(assignment.session(), 1, Integer::sum);
             }
         }
@@ -63,13 +60,7 @@ final class Holdings {
 
     void rebuild(NameTable table) {
         groups.clear();
-        byToken.clear();
         table.names().forEach(name -> update(name, table.assignment(name)));
-    }
-
-    @Nullable
-    Assignment withToken(long token) {
-        return byToken.get(token);
     }
 
     Set<String> groups() {

@@ -170,7 +170,7 @@ final class LocalNames implements Leaderships, DynamicNames {
     public boolean isLive(long token, LongPredicate holders) {
         long pid;
         synchronized (monitor) {
-            Assignment assignment = names.isAttached() ? names.holdings.withToken(token) : null;
+            Assignment assignment = names.isAttached() ? names.table().withToken(token) : null;
             if (assignment == null) {
                 return false;
             }

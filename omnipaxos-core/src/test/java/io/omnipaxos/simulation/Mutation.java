@@ -295,8 +295,7 @@ enum Mutation {
             "coordination/Locks",
             "            call.claim.acquire(call);\n            return;\n",
             "            call.claim.abandon();\n"),
-    SESSION_NAME_TOKENS_MISSING_AFTER_A_SNAPSHOT(
-            "service/session/NameTable", "tokens.restore(assignment.token());", ""),
+    SESSION_NAME_TOKENS_MISSING_AFTER_A_SNAPSHOT("service/session/NameTable", "tokens.assign(assignment);", ""),
     SESSION_GRANT_IN_A_SNAPSHOT_NOT_NOTICED(
             "coordination/Coordinator", "tableReplaced();\n                locks.allChanged();", "tableReplaced();"),
     SESSION_OUTAGE_COUNTED_AGAINST_SESSIONS("internal/embedded/SessionTimers", "elapsed >= outageNanos", "false"),

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -15,12 +18,23 @@ import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compresses the errors of one record together. They are most of an old record, and mostly resemble each other. An instance is
- * used by one thread at a time.
+ * Compresses the errors of one record together, with the first error of their kind in any record as the dictionary. They are most of
+ * an old record, and mostly resemble each other. One thread packs, and any thread unpacks.
+ *
+ * <p>The result is the dictionary's number in one byte, the plain length in four, and the deflated texts.
  */
 final class PackedErrors {
 
     private static final byte[] NONE = {};
+
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
+    private static final int MAX_DICTIONARIES = 100;
+
+    /** How much of its message determines the kind of an error, together with its class. */
+    private static final int KIND_CHARACTERS = 12;
+
+    private final Map<String, Integer> kinds = new LinkedHashMap<>();
+    private final List<byte[]> dictionaries = new CopyOnWriteArrayList<>();
 
     /** Creating one takes longer than using it. */
     private @Nullable Deflater deflater;
@@ -48,8 +62,11 @@ final class PackedErrors {
         if (deflater == null) {
             deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
         }
+        int dictionary = dictionaryFor(errors.get(errors.size() - 1));
         deflater.reset();
+        deflater.setDictionary(dictionaries.get(dictionary));
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        packed.write(dictionary);
         packed.writeBytes(
                 ByteBuffer.allocate(Integer.BYTES).putInt(plain.length).array());
         try (DeflaterOutputStream out = new DeflaterOutputStream(packed, deflater)) {
@@ -60,14 +77,23 @@ final class PackedErrors {
         return packed.toByteArray();
     }
 
-    static List<String> unpack(byte[] packed) {
+    private int dictionaryFor(String error) {
+        String kind = error.substring(0, Math.min(error.length(), error.indexOf(':') + 1 + KIND_CHARACTERS));
+        if (kinds.size() < MAX_DICTIONARIES && kinds.putIfAbsent(kind, kinds.size()) == null) {
+            dictionaries.add(JobCodec.bytes(out -> out.writeUTF(error)));
+        }
+        return kinds.getOrDefault(kind, 0);
+    }
+
+    List<String> unpack(byte[] packed) {
         if (packed.length == 0) {
             return List.of();
         }
         Inflater inflater = new Inflater(true);
         try {
-            inflater.setInput(packed, Integer.BYTES, packed.length - Integer.BYTES);
-            byte[] plain = new byte[ByteBuffer.wrap(packed).getInt()];
+            inflater.setDictionary(dictionaries.get(packed[0]));
+            inflater.setInput(packed, HEADER_BYTES, packed.length - HEADER_BYTES);
+            byte[] plain = new byte[ByteBuffer.wrap(packed).getInt(1)];
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(plain, 0, inflater.inflate(plain)));
             List<String> errors = new ArrayList<>();
             while (in.available() > 0) {

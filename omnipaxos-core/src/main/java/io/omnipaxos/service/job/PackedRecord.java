@@ -22,6 +22,14 @@ final class PackedRecord {
     private static final Outcome[] OUTCOMES = Outcome.values();
     private static final PassedTimes.Reason[] REASONS = PassedTimes.Reason.values();
 
+    // One number holds the small parts of a run, beginning with its outcome. It is usually one byte.
+    private static final int CONSTANT_MASK = 15;
+    private static final int HAS_ERROR = 1 << 4;
+    private static final int RERUN_PENDING = 1 << 5;
+    private static final int CANCEL_REQUESTED = 1 << 6;
+    private static final int TRIGGER_SHIFT = 7;
+    private static final int ATTEMPT_SHIFT = 11;
+
     /** What the first run is compared with. */
     private static final RunRecord NO_RUN = RunRecord.running(Turn.NONE, new Claim("", Trigger.SCHEDULE, 0, 0, 0, 1));
 
@@ -39,8 +47,8 @@ final class PackedRecord {
         this.errors = errors;
     }
 
-    JobRecord unpack() {
-        return new Reader(PackedErrors.unpack(errors)).read();
+    JobRecord unpack(PackedErrors packer) {
+        return new Reader(packer.unpack(errors)).read();
     }
 
     JobRecord unpackWithoutErrors() {
@@ -52,6 +60,7 @@ final class PackedRecord {
         private final List<@Nullable String> texts = new ArrayList<>();
         private byte[] bytes = new byte[512];
         private int length;
+        private long lastStep;
 
         void write(JobRecord record) {
             number(record.turn().token());
@@ -93,15 +102,19 @@ final class PackedRecord {
             number(run.id().token() - previous.id().token());
             number(run.id().sequence() - previous.id().sequence());
             text(claim.schedule());
-            number(claim.trigger().ordinal());
-            number(claim.scheduledAt() - previous.claim().scheduledAt());
+            long step = claim.scheduledAt() - previous.claim().scheduledAt();
+            number(step - lastStep);
+            lastStep = step;
             number(claim.startedAt() - claim.scheduledAt());
             number(claim.node() - previous.claim().node());
-            number(claim.attempt());
             text(claim.host());
-            number(run.outcome().ordinal());
             number(run.durationMillis());
-            number((run.error() != null ? 1 : 0) | (run.rerunPending() ? 2 : 0) | (run.cancelRequested() ? 4 : 0));
+            number(run.outcome().ordinal()
+                    | (run.error() != null ? HAS_ERROR : 0)
+                    | (run.rerunPending() ? RERUN_PENDING : 0)
+                    | (run.cancelRequested() ? CANCEL_REQUESTED : 0)
+                    | (claim.trigger().ordinal() << TRIGGER_SHIFT)
+                    | ((claim.attempt() - 1L) << ATTEMPT_SHIFT));
         }
 
         private void write(PassedTimes passed) {
@@ -144,6 +157,7 @@ final class PackedRecord {
         private final List<String> thrown;
         private int nextError;
         private int position;
+        private long lastStep;
 
         Reader(List<String> thrown) {
             this.thrown = thrown;
@@ -188,26 +202,30 @@ final class PackedRecord {
 
         private RunRecord run(RunRecord previous) {
             Turn id = new Turn(previous.id().token() + number(), previous.id().sequence() + number());
-            Claim claim = claim(previous.claim());
-            Outcome outcome = OUTCOMES[(int) number()];
+            String schedule = text();
+            lastStep += number();
+            long scheduledAt = previous.claim().scheduledAt() + lastStep;
+            long startedAt = scheduledAt + number();
+            long node = previous.claim().node() + number();
+            String host = texts[(int) number()];
             long duration = number();
             long flags = number();
-            String error = (flags & 1) != 0 && !thrown.isEmpty() ? thrown.get(nextError++) : null;
-            return new RunRecord(id, claim, outcome, duration, error, (flags & 2) != 0, (flags & 4) != 0);
-        }
-
-        private Claim claim(Claim previous) {
-            String schedule = text();
-            Trigger trigger = TRIGGERS[(int) number()];
-            long scheduledAt = previous.scheduledAt() + number();
-            return new Claim(
-                    schedule,
-                    trigger,
-                    scheduledAt,
-                    scheduledAt + number(),
-                    previous.node() + number(),
-                    (int) number(),
-                    texts[(int) number()]);
+            Trigger trigger = TRIGGERS[(int) (flags >> TRIGGER_SHIFT) & CONSTANT_MASK];
+            return new RunRecord(
+                    id,
+                    new Claim(
+                            schedule,
+                            trigger,
+                            scheduledAt,
+                            startedAt,
+                            node,
+                            (int) ((flags >> ATTEMPT_SHIFT) + 1),
+                            host),
+                    OUTCOMES[(int) flags & CONSTANT_MASK],
+                    duration,
+                    (flags & HAS_ERROR) != 0 && !thrown.isEmpty() ? thrown.get(nextError++) : null,
+                    (flags & RERUN_PENDING) != 0,
+                    (flags & CANCEL_REQUESTED) != 0);
         }
 
         private PassedTimes passed() {

@@ -60,7 +60,7 @@ final class RecordTable {
         }
         Unpacked cached = cache.get(slot(name));
         if (cached == null || !cached.packed().equals(packed)) {
-            cached = new Unpacked(packed, packed.unpack());
+            cached = new Unpacked(packed, packed.unpack(errors));
             cache.set(slot(name), cached);
         }
         return cached.record();
@@ -122,13 +122,13 @@ final class RecordTable {
         return new View(copy);
     }
 
-    private static JobRecord unpack(Cell cell) {
+    private JobRecord unpack(Cell cell) {
         Object stored = cell.record;
-        return stored instanceof PackedRecord packed ? packed.unpack() : (JobRecord) stored;
+        return stored instanceof PackedRecord packed ? packed.unpack(errors) : (JobRecord) stored;
     }
 
     @SuppressWarnings("JdkObsolete") // The type of JobService.records().
-    private static final class View extends AbstractMap<String, JobRecord> implements SortedMap<String, JobRecord> {
+    private final class View extends AbstractMap<String, JobRecord> implements SortedMap<String, JobRecord> {
 
         private final SortedMap<String, Cell> stored;
 
@@ -168,7 +168,9 @@ final class RecordTable {
                 // The inherited one would expect the size to stay the same.
                 @Override
                 public Spliterator<JobRecord> spliterator() {
-                    return stored.values().stream().map(RecordTable::unpack).spliterator();
+                    return stored.values().stream()
+                            .map(RecordTable.this::unpack)
+                            .spliterator();
                 }
 
                 @Override

@@ -74,6 +74,11 @@ public final class NameTable {
         return known == null ? null : known.assignment;
     }
 
+    /** Returns the assignment of the name that has this token, if there is one. */
+    public @Nullable Assignment withToken(long token) {
+        return tokens.assignmentOf(token);
+    }
+
     /** Returns the candidates by session. */
     public Map<Long, Candidacy> candidates(String name) {
         Name known = find(name);
@@ -148,6 +153,7 @@ public final class NameTable {
         }
         if (next != 0) {
             name.assignment = new Assignment(next, tokens.issue(index), update.pinned() && next != sender);
+            tokens.assign(name.assignment);
             loads.merge(next, 1, Integer::sum);
         }
     }
@@ -183,7 +189,7 @@ public final class NameTable {
         for (int left = in.readInt(); left > 0; left--) {
             String text = in.readUTF();
             Assignment assignment = new Assignment(in.readLong(), in.readLong(), in.readBoolean());
-            tokens.restore(assignment.token());
+            tokens.assign(assignment);
             loads.merge(assignment.session(), 1, Integer::sum);
             SortedMap<Long, Candidacy> candidates = new TreeMap<>();
             for (int count = in.readInt(); count > 0; count--) {

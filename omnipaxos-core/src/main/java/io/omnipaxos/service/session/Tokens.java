@@ -1,7 +1,9 @@
 package io.omnipaxos.service.session;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import io.omnipaxos.service.session.NameTable.Assignment;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Issues the tokens of names and locks, and knows which are in force. One entry can make many assignments, so a token is the
@@ -9,12 +11,14 @@ import java.util.Set;
  */
 final class Tokens {
 
-    private final Set<Long> assigned = new LinkedHashSet<>();
+    /** The value is null for a lock. */
+    private final Map<Long, @Nullable Assignment> assigned = new LinkedHashMap<>();
+
     private long highest;
 
     long issue(long index) {
         highest = Math.max(index, highest + 1);
-        assigned.add(highest);
+        assigned.put(highest, null);
         return highest;
     }
 
@@ -23,11 +27,21 @@ final class Tokens {
     }
 
     void restore(long token) {
-        assigned.add(token);
+        assigned.put(token, null);
+    }
+
+    /** Records that a token is that of a name. */
+    void assign(Assignment assignment) {
+        assigned.put(assignment.token(), assignment);
+    }
+
+    @Nullable
+    Assignment assignmentOf(long token) {
+        return assigned.get(token);
     }
 
     boolean isAssigned(long token) {
-        return assigned.contains(token);
+        return assigned.containsKey(token);
     }
 
     int count() {

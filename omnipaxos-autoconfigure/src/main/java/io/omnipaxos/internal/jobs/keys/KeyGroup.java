@@ -18,7 +18,6 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
-import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -114,11 +113,11 @@ public final class KeyGroup {
             next.valid().forEach((key, listed) -> {
                 Member member = members.computeIfAbsent(key, Member::new);
                 if (!member.follows(listed)) {
-                    Schedule schedule = listed.parsed();
-                    if (removedAt.remove(key) != null && schedule instanceof CronSchedule cron) {
-                        schedule = cron.returnedAt(next.began());
+                    TimerSpec spec = listed.spec();
+                    if (removedAt.remove(key) != null && spec.schedule() instanceof CronSchedule cron) {
+                        spec = KeySchedules.timer(cron.returnedAt(next.began()));
                     }
-                    member.follow(schedule);
+                    member.follow(spec);
                 }
             });
             removedAt.values().removeIf(time -> next.began() - time > 2 * declaration.removalMillis());
@@ -211,12 +210,15 @@ public final class KeyGroup {
             return own != null && own.key().equals(listed.schedule());
         }
 
-        void follow(Schedule listed) {
-            Schedule own = declaration.recordsTimes() ? listed : new RequestOnlySchedule(listed.key());
+        void follow(TimerSpec listed) {
+            TimerSpec spec = declaration.recordsTimes()
+                    ? listed
+                    : KeySchedules.timer(
+                            new RequestOnlySchedule(listed.schedule().key()));
+            Schedule own = spec.schedule();
 
             confirmed = false;
             schedule = own;
-            TimerSpec spec = new TimerSpec(own, false, false, false, ZoneOffset.UTC);
             timer = job.add(new JobTask(
                     spec,
                     declaration.work().of(key, own, leadership),

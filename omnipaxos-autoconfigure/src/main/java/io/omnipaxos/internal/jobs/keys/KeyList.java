@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.keys;
 
 import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.engine.TimerSpec;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.spring.scheduling.JobKey;
 import java.util.Collection;
@@ -22,11 +23,15 @@ public record KeyList(long began, Map<String, Valid> valid, Map<String, Invalid>
      *
      * @param source as the application has spelled it, with an empty key
      */
-    public record Valid(ListedKey source, Schedule parsed) {
+    public record Valid(ListedKey source, TimerSpec spec) {
+
+        Schedule parsed() {
+            return spec.schedule();
+        }
 
         /** Identifies the schedule, however the application has spelled it. */
         public String schedule() {
-            return parsed.key();
+            return parsed().key();
         }
     }
 
@@ -88,7 +93,7 @@ public record KeyList(long began, Map<String, Valid> valid, Map<String, Invalid>
         try {
             Valid entry = schedules.computeIfAbsent(
                     new ListedKey("", key.kind(), key.value(), key.zone()),
-                    source -> new Valid(source, KeySchedules.checked(source, now)));
+                    source -> new Valid(source, KeySchedules.timer(KeySchedules.checked(source, now))));
             // The supplier creates the text anew for each list, and the key's job keeps the first.
             Valid twin = accepted.putIfAbsent(key.key().intern(), entry);
             if (twin != null && !twin.schedule().equals(entry.schedule())) {

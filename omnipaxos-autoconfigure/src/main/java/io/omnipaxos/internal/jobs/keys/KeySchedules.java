@@ -5,6 +5,7 @@ import io.omnipaxos.internal.jobs.engine.InstantSchedule;
 import io.omnipaxos.internal.jobs.engine.PeriodicSchedule;
 import io.omnipaxos.internal.jobs.engine.RequestOnlySchedule;
 import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.engine.TimerSpec;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.jobs.runtime.SpringTimes;
 import io.omnipaxos.spring.scheduling.JobKey;
@@ -12,6 +13,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -55,6 +57,10 @@ final class KeySchedules {
                     "The schedule '" + cron.key() + "' has no time. To switch the key off, use the expression -");
         }
         return schedule;
+    }
+
+    static TimerSpec timer(Schedule schedule) {
+        return new TimerSpec(schedule, false, false, false, ZoneOffset.UTC);
     }
 
     /** Whether the expression has the question mark of Quartz and a numeric day of the week, which Quartz counts differently. */

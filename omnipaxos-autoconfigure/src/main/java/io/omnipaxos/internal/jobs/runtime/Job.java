@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +81,7 @@ public final class Job {
     void submit(TimerBinding timer, Input input) {
         submit(current -> {
             if (!timers.contains(timer)) {
-                timers = List.copyOf(
-                        Stream.concat(timers.stream(), Stream.of(timer)).toList());
+                timers = Stream.concat(timers.stream(), Stream.of(timer)).collect(Collectors.toUnmodifiableList());
             }
             return input;
         });
@@ -146,7 +146,7 @@ public final class Job {
         current.effects().retain(machine::knownRuns);
         for (TimerBinding timer : timers) {
             if (!machine.knows(timer.id()) && !timer.hasThreads()) {
-                timers = timers.stream().filter(other -> other != timer).toList();
+                timers = timers.stream().filter(other -> other != timer).collect(Collectors.toUnmodifiableList());
             }
         }
         dormant = machine.hibernate();

@@ -11,6 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -257,7 +258,6 @@ public final class TimerBinding {
     }
 
     private synchronized void remove(Handoff handoff) {
-        handoffs =
-                List.copyOf(handoffs.stream().filter(other -> other != handoff).toList());
+        handoffs = handoffs.stream().filter(other -> other != handoff).collect(Collectors.toUnmodifiableList());
     }
 }
