@@ -178,7 +178,7 @@ public final class KeyedJobBenchmark {
 
     /** Tries a later time if the new schedules were not in place two seconds before it. */
     private void burst(int keys, String title) throws IOException, InterruptedException {
-        for (long lead = 4L + keys / 2500; ; lead *= 2) {
+        for (long lead = 4L + keys / 1500; ; lead *= 2) {
             KeyPlan plan = new KeyPlan(keys, now() + lead);
             change(plan, 0);
             if (now() + 2 <= plan.second()) {

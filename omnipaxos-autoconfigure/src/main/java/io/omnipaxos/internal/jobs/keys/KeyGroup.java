@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.keys;
 
 import io.omnipaxos.internal.jobs.engine.CronSchedule;
+import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.internal.jobs.engine.JobAdoption;
 import io.omnipaxos.internal.jobs.engine.JobPolicy;
 import io.omnipaxos.internal.jobs.engine.RequestOnlySchedule;
@@ -105,8 +106,10 @@ public final class KeyGroup {
                 if (member.schedule instanceof CronSchedule && !next.contains(key)) {
                     removedAt.put(key, next.began());
                 }
-                if (listed == null || !member.follows(listed)) {
+                if (listed == null) {
                     member.cancel();
+                } else if (member.schedule != null && !member.follows(listed)) {
+                    member.replace(listed.spec());
                 }
             });
             list = next;
@@ -224,6 +227,15 @@ public final class KeyGroup {
                     declaration.work().of(key, own, leadership),
                     declaration.work().launcher()));
             draining.remove(this);
+        }
+
+        /** A job with two timers cannot be dormant. That of another node's key drops the old one now, because all keys may change at once. */
+        void replace(TimerSpec listed) {
+            cancel();
+            follow(listed);
+            if (!leadership.isLeader()) {
+                job.submit(new Input.Tick());
+            }
         }
 
         void cancel() {
