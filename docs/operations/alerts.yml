@@ -161,15 +161,16 @@ groups:
           summary: The job {{ $labels.name }} is overdue by {{ $value | humanizeDuration }}
           description: The log and the health details of the nodes with this job name the cause and the fix.
 
-      # A slow run and a hung one look the same. Exclude the jobs whose runs may outlast their period by this much: name!="…".
-      - alert: OmniPaxosJobStillRunning
+      # A run is hung when it delays the next one, or lasts ten times as long as the longest recent success (an hour without one).
+      # Exclude the jobs for which that is normal: name!="…".
+      - alert: OmniPaxosJobHung
         expr: >-
           max by (job, name) (omnipaxos_job_problem_seconds{reason="still_running"}) > 180
           unless on (job, name) omnipaxos_job_problem_seconds{reason=~"async_queued|write_failed"} > 0
         labels:
           severity: warning
         annotations:
-          summary: A run of the job {{ $labels.name }} has delayed the next one by {{ $value | humanizeDuration }}
+          summary: A run of the job {{ $labels.name }} has been hung for {{ $value | humanizeDuration }}
           description: If it hangs, the endpoint action cancel-job ends it. The attribute timeout of @LeaderOnly does so automatically.
 
       # A new leader counts missed times before its first scrape, so the second term looks for a series that begins above 0. The third
@@ -232,15 +233,6 @@ groups:
         annotations:
           summary: The job {{ $labels.name }} has an invalid key, which does not run
           description: The endpoint and the health details name the key and its error.
-
-      # Adjust the limit to your longest job.
-      - alert: OmniPaxosJobHung
-        expr: max by (job, name) (omnipaxos_job_running_seconds) > 3600
-        labels:
-          severity: warning
-        annotations:
-          summary: The job {{ $labels.name }} has been running for {{ $value | humanizeDuration }}
-          description: Its next runs are skipped meanwhile. Take a thread dump of the leader; a handover interrupts the run.
 
       - alert: OmniPaxosSnapshotFailed
         expr: increase(omnipaxos_snapshots_total{outcome="failed"}[1h]) > 0

@@ -70,21 +70,6 @@ tests:
             exp_annotations:
               summary: The job bill has not succeeded since its last failure
               description: Its last run failed, timed out or was interrupted. The endpoint shows the exception under jobs.
-  - name: A run lasts for more than an hour
-    interval: 1m
-    input_series:
-      - {series: 'omnipaxos_job_running_seconds{job="app",instance="app-1",name="bill"}', values: '0+60x65 0x5'}
-      - {series: 'omnipaxos_job_running_seconds{job="app",instance="app-2",name="bill"}', values: '0+60x65 0x5'}
-    alert_rule_test:
-      - {eval_time: 59m, alertname: OmniPaxosJobHung, exp_alerts: []}
-      - {eval_time: 68m, alertname: OmniPaxosJobHung, exp_alerts: []}
-      - eval_time: 62m
-        alertname: OmniPaxosJobHung
-        exp_alerts:
-          - exp_labels: {job: app, name: bill, severity: warning}
-            exp_annotations:
-              summary: The job bill has been running for 1h 2m 0s
-              description: Its next runs are skipped meanwhile. Take a thread dump of the leader; a handover interrupts the run.
   - name: One node cannot list the keys, and a key is invalid
     interval: 1m
     input_series:

@@ -113,6 +113,7 @@ record JobCheck(
                             SCHEDULER_BUSY,
                             SCHEDULER_REJECTS,
                             ASYNC_QUEUED,
+                            WAITING_FOR_NODE,
                             WRITE_FAILED -> Kind.JOB_OVERDUE;
                 };
         return Problem.of(kind, Severity.ERROR, reported.message(), reported.since())

@@ -33,6 +33,10 @@ final class NodeProblems {
         Stream.of(status.cluster().conflict(), session)
                 .flatMap(Stream::ofNullable)
                 .forEach(message -> problems.add(cluster(Severity.ERROR, message, self)));
+        String features = status.features().message();
+        if (features != null) {
+            problems.add(cluster(Severity.WARNING, features, null));
+        }
         if (embedded) {
             String withoutVote = status.withoutVote();
             if (withoutVote != null) {

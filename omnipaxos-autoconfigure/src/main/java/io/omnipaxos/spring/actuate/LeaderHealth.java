@@ -66,6 +66,10 @@ final class LeaderHealth {
             if (node.withoutVote() != null) {
                 report.withDetail("withoutVote", node.withoutVote());
             }
+            String features = node.features().message();
+            if (features != null) {
+                report.withDetail("featureLevel", features);
+            }
             if (configuration.nodes().size() == 1 && !singleNodeConfirmed) {
                 report.withDetail(
                         "singleNode",

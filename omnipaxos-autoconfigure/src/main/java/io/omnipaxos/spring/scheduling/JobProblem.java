@@ -6,7 +6,8 @@ import java.time.Instant;
 /**
  * Why a job does not run on time, or why its latest scheduled time had no successful run, as far as one node can tell.
  *
- * @param since the oldest time that has not run, or the scheduled time of the run that did not succeed
+ * @param since the oldest time that has not run, the time from which a run is hung, the start of an awaited run, or the scheduled time
+ *     of the run that did not succeed
  * @param duration how long ago that was
  * @param message the cause and its fix
  */
@@ -28,7 +29,10 @@ public record JobProblem(Reason reason, Instant since, Duration duration, String
         ASYNC_QUEUED,
         /** The leader cannot commit a claim or a result. Only the leader reports this. */
         WRITE_FAILED,
-        /** A run has lasted beyond the next scheduled time. It may be slow or hung. */
+        /**
+         * A run is hung: it has lasted beyond the next scheduled time, or ten times as long as the longest recent success (an hour
+         * without one).
+         */
         STILL_RUNNING,
         /** Too many abandoned runs are still at work on the leader. Only the leader reports this. */
         ABANDONED_RUNS,
@@ -45,6 +49,8 @@ public record JobProblem(Reason reason, Instant since, Duration duration, String
         /** A key of a keyed job has an invalid text or schedule. */
         INVALID_KEY,
         /** This node cannot list the keys of a keyed job. */
-        KEYS_NOT_LISTED
+        KEYS_NOT_LISTED,
+        /** The job {@linkplain JobWait waits} for the run of a node that does not respond, as {@code waitForUnfinished} demands. */
+        WAITING_FOR_NODE
     }
 }

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.json.JsonMapper;
@@ -159,21 +161,28 @@ class JobPromiseTests {
                         "a result is lost",
                         Reason.WRITE_FAILED,
                         s -> s.start(SHORT_CRON).leader.work = () -> s.leader.faults = () -> Fault.LOST),
-                reported(
-                        "hung cron",
-                        Reason.STILL_RUNNING,
-                        "StillRunning",
-                        s -> s.start(MINUTELY).leader.work = s::hang),
+                reported("hung cron", Reason.STILL_RUNNING, "Hung", s -> s.start(MINUTELY).leader.work = s::hang),
                 reported(
                         "hung fixed delay",
                         Reason.STILL_RUNNING,
-                        "StillRunning",
+                        "Hung",
                         s -> s.start(node -> node.fixedDelay(Duration.ofSeconds(20))).leader.work = s::hang),
                 reported(
                         "hung short period",
                         Reason.STILL_RUNNING,
-                        "StillRunning",
-                        s -> s.start(SHORT_PERIOD).leader.work = s::hang));
+                        "Hung",
+                        s -> s.start(SHORT_PERIOD).leader.work = s::hang),
+                reported("a daily run takes ten times as long as the last one", Reason.STILL_RUNNING, "Hung", s -> {
+                    s.start(DAILY).leader.jobs.requestRun(JOB).join();
+                    s.cluster.pass("5s");
+                    s.leader.work = s::hang;
+                }),
+                reported("a requested run of a paused job hangs", Reason.STILL_RUNNING, "Hung", s -> {
+                    s.start(DAILY).cluster.pass("35s");
+                    s.leader.jobs.pause(JOB).join();
+                    s.leader.work = s::hang;
+                    s.leader.jobs.requestRun(JOB).join();
+                }));
     }
 
     static Stream<Case> outcomes() {
@@ -182,6 +191,12 @@ class JobPromiseTests {
                     s.start(DAILY).crash(s.leader);
                     s.cluster.pass("2m");
                     s.cluster.elect(s.node(DAILY));
+                }),
+                reported("missed at feature level 2", Reason.MISSED, "Missed", s -> {
+                    s.cluster.featureLevel = 2;
+                    s.start(DAILY).crash(s.leader);
+                    s.cluster.pass("2m");
+                    s.cluster.elect(DAILY.apply(s.cluster.node()));
                 }),
                 reported("missed by a leader that is never scraped", Reason.MISSED, "Missed", s -> {
                     s.start(DAILY).crash(s.leader);
@@ -396,6 +411,52 @@ class JobPromiseTests {
         assertThat(output.getAll().lines())
                 .filteredOn(line -> line.contains("The job job is no longer overdue"))
                 .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 65, false", "1, 75, true", "60, 655, false", "60, 665, true", "0, 3655, false", "0, 3665, true"})
+    void aRunIsHungLongBeforeItsNextTime(long usualSeconds, long seconds, boolean hung) {
+        JobScenario scenario = new JobScenario().start(node -> node.cron("0 0 12 * * *"));
+        if (usualSeconds > 0) {
+            scenario.leader.work = () -> scenario.cluster.pass(Duration.ofSeconds(usualSeconds));
+            scenario.leader.jobs.requestRun(JOB).join();
+            scenario.cluster.pass("5s");
+        }
+        List<JobProblem> seen = new ArrayList<>();
+        scenario.leader.work = () -> {
+            scenario.cluster.pass(Duration.ofSeconds(seconds));
+            seen.add(scenario.leader.jobs.find(JOB).orElseThrow().problem());
+            seen.add(scenario.follower.jobs.find(JOB).orElseThrow().problem());
+        };
+
+        scenario.leader.jobs.requestRun(JOB).join();
+        scenario.cluster.pass("5s");
+
+        assertThat(seen)
+                .extracting(problem -> problem != null && problem.reason() == Reason.STILL_RUNNING)
+                .containsExactly(hung, hung);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void timesThatAClockAheadHasMissedHideNothingOnceItIsCorrected(int featureLevel) {
+        JobScenario scenario = new JobScenario();
+        scenario.cluster.featureLevel = featureLevel;
+        SimulatedCluster cluster = scenario.start(MINUTELY).cluster;
+        Instant correct = cluster.now;
+        cluster.now = correct.plus(Duration.ofDays(365));
+        cluster.pass("2m");
+        cluster.now = correct.plusSeconds(120);
+
+        cluster.pass("2m");
+        JobProblem corrected = scenario.follower.jobs.find(JOB).orElseThrow().problem();
+        scenario.leader.work = JobPromiseTests::fail;
+        cluster.pass("1m");
+
+        assertThat(cluster.record().totals().missed()).isPositive();
+        assertThat(corrected).isNull();
+        assertThat(scenario.follower.jobs.find(JOB).orElseThrow().problem().reason())
+                .isEqualTo(Reason.FAILED);
     }
 
     @Test

@@ -354,7 +354,7 @@ class UnfinishedRunTests {
     }
 
     @Test
-    void withTheAttributeNothingStartsUntilTheTimeoutAndNoNodeRaisesAnAlarm() {
+    void withTheAttributeNothingStartsUntilTheTimeoutAndEveryNodeShowsTheWaitWithoutAnAlarm() {
         start(true, true);
 
         duringFirstRun(this::crashFirst);
@@ -365,7 +365,7 @@ class UnfinishedRunTests {
         cluster.pass("70s");
 
         assertThat(seen).allSatisfy(status -> {
-            assertThat(status.problem()).isNull();
+            assertThat(status.problem().reason()).isEqualTo(JobProblem.Reason.WAITING_FOR_NODE);
             assertThat(status.overdue()).isZero();
             assertThat(JobDescription.of(status).waitingFor())
                     .isEqualTo(new JobDescription.WaitDescription(

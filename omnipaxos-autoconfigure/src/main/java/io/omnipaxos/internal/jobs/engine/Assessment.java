@@ -25,7 +25,12 @@ public record Assessment(
         @Nullable Delay delay,
         @Nullable Wait waitingFor) {
 
-    /** Why a due time has not run. */
+    /** Returns from when the oldest unfinished one of these runs takes unusually long, or {@link Schedule#NEVER}. */
+    public static long unusuallyLongFrom(List<RunRecord> runs) {
+        return OverdueRule.unusuallyLongFrom(runs);
+    }
+
+    /** Why a due time has not run, or a run has not ended. */
     public enum Cause {
         NO_LEADER,
         NOT_DECLARED,
@@ -34,11 +39,17 @@ public record Assessment(
         ASYNC_QUEUED,
         WRITE_FAILED,
         STILL_RUNNING,
-        ABANDONED_RUNS
+        ABANDONED_RUNS,
+        WAITING_FOR_NODE;
+
+        /** Whether the job is not overdue in the strict sense, because a run is in progress, or may be. */
+        public boolean isRun() {
+            return this == STILL_RUNNING || this == WAITING_FOR_NODE;
+        }
     }
 
     /**
-     * A due time that has not run.
+     * A due time that has not run, or a run that has not ended in time.
      *
      * @param timer one that is affected
      * @param cancelled whether that timer is cancelled

@@ -14,8 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides from a job's record and this node's schedules whether a due time has not run, and why. Every node that declares the job
  * applies this rule, so the result does not depend on the node that fails to run it.
+ *
+ * <p>A run is hung, as {@link Cause#STILL_RUNNING}, if it delays the next time or {@linkplain #unusuallyLongFrom takes unusually long}.
  */
 final class OverdueRule {
+
+    private static final int UNUSUAL_FACTOR = 10;
+    private static final long MIN_UNUSUAL_MILLIS = 10_000;
+    private static final long UNUSUAL_WITHOUT_SUCCESS_MILLIS = 3_600_000;
 
     private final Step step;
     private final JobPolicy policy;
@@ -71,7 +77,7 @@ final class OverdueRule {
      * Returns null if the job is on time.
      *
      * @param latest the runs of the record, and those that only this node knows
-     * @param wait for the run of a former leadership. A living run is judged like any other, and a silent one by its timeout
+     * @param wait for the run of a former leadership. A living run is judged like any other
      */
     @Nullable
     Delay apply(JobRecord record, List<RunRecord> latest, List<JobTimer> timers, Assessment.@Nullable Wait wait) {
@@ -83,9 +89,19 @@ final class OverdueRule {
                 && !servesHere(record)
                 && (adopted || !step.view().adoptsAllJobs());
         trustedUntil = trusted || tenure.isDraining() ? now : Math.min(trustedUntil, now);
-        if (record.paused() || tenure.isDraining() || timers.isEmpty() || (wait != null && !wait.alive())) {
+        if (tenure.isDraining() || timers.isEmpty()) {
             waitingSince = Schedule.NEVER;
             return null;
+        }
+        long pid = leader == null ? 0 : leader.pid();
+        if (wait != null && !wait.alive()) {
+            waitingSince = Schedule.NEVER;
+            return delay(Cause.WAITING_FOR_NODE, wait.claim().startedAt(), timers.get(0), pid);
+        }
+        if (record.paused()) {
+            waitingSince = Schedule.NEVER;
+            long unusual = unusuallyLongFrom(latest);
+            return adopted && unusual <= now ? delay(Cause.STILL_RUNNING, unusual, timers.get(0), pid) : null;
         }
         long lastEnd = Schedule.LONG_AGO;
         long runningSince = Schedule.NEVER;
@@ -108,7 +124,6 @@ final class OverdueRule {
                 runningSince = Math.min(runningSince, run.claim().startedAt());
             }
         }
-        long pid = leader == null ? 0 : leader.pid();
         if (adopted && runningSince != Schedule.NEVER) {
             // A job that waits writes nothing, so its last write says nothing about the log.
             boolean failing = tenure.isAdmitting() && writer.isFailing() && wait == null;
@@ -174,7 +189,7 @@ final class OverdueRule {
         if (queuedSince <= now) {
             return delay(Cause.ASYNC_QUEUED, queuedSince, timers.get(0), leader);
         }
-        long next = Schedule.NEVER;
+        long next = unusuallyLongFrom(latest);
         for (JobTimer timer : timers) {
             next = Math.min(next, timeAfter(timer.schedule(), progress + allowance(timer.schedule(), latest)));
         }
@@ -182,13 +197,36 @@ final class OverdueRule {
         return next > now ? null : delay(reason, next, timers.get(0), leader);
     }
 
+    /** Without this limit, a hung nightly job would look healthy until the next night. */
+    static long unusuallyLongFrom(List<RunRecord> runs) {
+        long start = Schedule.NEVER;
+        for (RunRecord run : runs) {
+            if (run.isRunning()) {
+                start = Math.min(start, run.claim().startedAt());
+            }
+        }
+        if (start == Schedule.NEVER) {
+            return start;
+        }
+        long longest = longestSuccess(runs);
+        return start
+                + (longest < 0
+                        ? UNUSUAL_WITHOUT_SUCCESS_MILLIS
+                        : Math.max(MIN_UNUSUAL_MILLIS, UNUSUAL_FACTOR * longest));
+    }
+
+    /** Returns -1 if no run has succeeded. */
+    private static long longestSuccess(List<RunRecord> runs) {
+        return runs.stream()
+                .filter(run -> run.outcome() == RunRecord.Outcome.SUCCEEDED)
+                .mapToLong(RunRecord::durationMillis)
+                .reduce(-1, Math::max);
+    }
+
     /** A fixed delay counts from the end of a run, which is expected to take as long as the recent successful ones. */
     private static long allowance(Schedule schedule, List<RunRecord> latest) {
         return schedule instanceof PeriodicSchedule periodic && periodic.fixedDelay()
-                ? latest.stream()
-                        .filter(run -> run.outcome() == RunRecord.Outcome.SUCCEEDED)
-                        .mapToLong(RunRecord::durationMillis)
-                        .reduce(0, Math::max)
+                ? Math.max(0, longestSuccess(latest))
                 : 0;
     }
 

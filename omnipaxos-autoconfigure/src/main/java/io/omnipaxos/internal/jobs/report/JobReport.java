@@ -23,9 +23,11 @@ public final class JobReport {
 
     private JobReport() {}
 
-    /** @param confirmed the delay that {@link JobWatch} has reported */
-    static JobStatus of(Job job, @Nullable JobProblem confirmed) {
-        Assessment assessment = job.assess();
+    /**
+     * @param confirmed the delay that {@link JobWatch} has reported
+     * @param counted a missed time that the record lacks
+     */
+    static JobStatus of(Job job, Assessment assessment, @Nullable JobProblem confirmed, @Nullable PassedTimes counted) {
         boolean isDelayed = assessment.delay() != null && confirmed != null;
         String leadership = job.scope().leadershipName();
         return status(
@@ -34,7 +36,19 @@ public final class JobReport {
                 assessment,
                 isDelayed
                         ? Problems.at(Objects.requireNonNull(confirmed), assessment.now())
-                        : lastTime(assessment, job.policy().isKey()));
+                        : lastTime(
+                                assessment.runs(),
+                                counted == null ? assessment.record().passedTimes() : List.of(counted),
+                                job.policy().isKey(),
+                                assessment.now()));
+    }
+
+    /** Returns the problem of a job or key that only other nodes declare, as far as its record shows it. */
+    public static @Nullable JobProblem ofUndeclared(JobRecord record, boolean keyed, long now) {
+        long unusual = Assessment.unusuallyLongFrom(record.runs());
+        return now - JobWatch.tolerance(Assessment.Cause.STILL_RUNNING).toMillis() >= unusual
+                ? Problems.of(Reason.STILL_RUNNING, keyed, unusual, now, "")
+                : lastTime(record.runs(), record.passedTimes(), keyed, now);
     }
 
     /**
@@ -80,9 +94,7 @@ public final class JobReport {
                 record.totals(),
                 record.paused() ? null : instant(job.next()),
                 runningSince,
-                delay == null || delay.cause() == Assessment.Cause.STILL_RUNNING
-                        ? Duration.ZERO
-                        : Duration.ofMillis(job.now() - delay.since()),
+                delay == null || delay.cause().isRun() ? Duration.ZERO : Duration.ofMillis(job.now() - delay.since()),
                 Duration.ofMillis(runningSince == null ? 0 : Math.max(0, job.now() - runningSince.toEpochMilli())),
                 problem,
                 wait == null
@@ -94,16 +106,26 @@ public final class JobReport {
         return time < Schedule.NEVER ? Instant.ofEpochMilli(time) : null;
     }
 
-    /** What went wrong with the latest time that is over. It counts until a later run has ended. */
-    private static @Nullable JobProblem lastTime(Assessment job, boolean keyed) {
-        RunRecord last = job.runs().stream()
-                .filter(run -> !run.isRunning())
-                .reduce((earlier, later) -> later)
-                .orElse(null);
-        long lastStart = last == null ? Schedule.LONG_AGO : last.claim().startedAt();
-        for (PassedTimes passed : job.record().passedTimes()) {
-            if (passed.reason().isMissed() && passed.last() > lastStart) {
-                return Problems.of(Reason.MISSED, keyed, passed.first(), job.now(), "");
+    /**
+     * What went wrong with the latest time that is over. It counts until a later run has ended. Times in the future come from a clock
+     * that was ahead, so they are not missed, and hide no missed time.
+     */
+    private static @Nullable JobProblem lastTime(
+            List<RunRecord> runs, List<PassedTimes> passedTimes, boolean keyed, long now) {
+        long future = now + Schedule.CLOCK_TOLERANCE;
+        RunRecord last = null;
+        long lastStart = Schedule.LONG_AGO;
+        for (RunRecord run : runs) {
+            if (!run.isRunning()) {
+                last = run;
+                if (run.claim().startedAt() <= future) {
+                    lastStart = run.claim().startedAt();
+                }
+            }
+        }
+        for (PassedTimes passed : passedTimes) {
+            if (passed.reason().isMissed() && passed.last() > lastStart && passed.last() <= future) {
+                return Problems.of(Reason.MISSED, keyed, passed.first(), now, "");
             }
         }
         if (last == null) {
@@ -118,6 +140,6 @@ public final class JobReport {
                     case RUNNING, SUCCEEDED, CANCELLED -> null;
                 };
         String detail = last.error() == null ? "" : "Error: " + last.error();
-        return reason == null ? null : Problems.of(reason, keyed, last.claim().scheduledAt(), job.now(), detail);
+        return reason == null ? null : Problems.of(reason, keyed, last.claim().scheduledAt(), now, detail);
     }
 }

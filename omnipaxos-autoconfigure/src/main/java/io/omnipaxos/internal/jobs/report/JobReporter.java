@@ -14,14 +14,16 @@ public final class JobReporter implements JobObserver {
 
     private final NoticeLog notices;
     private final JobWatch watch;
+    private final CountedMisses misses;
 
     public JobReporter(JobEnvironment environment) {
         this.notices = new NoticeLog(environment);
         this.watch = new JobWatch(environment.directory());
+        this.misses = new CountedMisses(environment.records());
     }
 
     public JobStatus status(Job job) {
-        return JobReport.of(job, watch.reported(job));
+        return JobReport.of(job, job.assess(), watch.reported(job), misses.of(job.name()));
     }
 
     /** Whether Spring still has a timer for a job, or has lost it with its scheduler. */

@@ -8,7 +8,6 @@ import io.omnipaxos.internal.jobs.engine.JobMachine;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
-import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
@@ -109,7 +108,7 @@ final class JobWatch {
     }
 
     /** The leader knows its own state. Other causes are normal during a failover, a drain or a rolling update. */
-    private static Duration tolerance(Assessment.Cause cause) {
+    static Duration tolerance(Assessment.Cause cause) {
         return switch (cause) {
             case SCHEDULER_BUSY, ASYNC_QUEUED, WRITE_FAILED, ABANDONED_RUNS -> Duration.ofSeconds(10);
             case NOT_DECLARED -> Duration.ofMinutes(2);
@@ -178,7 +177,7 @@ final class JobWatch {
         if (delay == null) {
             Episode ended = episodes.remove(job);
             reported.remove(job);
-            if (KeyNames.isKey(job.name())) {
+            if (job.policy().isKey()) {
                 keys.remove(job.name());
             } else if (ended != null && !ended.logged.isEmpty()) {
                 LOGGER.info("The job {} is no longer overdue", job.name());
@@ -196,7 +195,7 @@ final class JobWatch {
     private void report(Job job, Episode episode, long now) {
         Delay delay = episode.delay;
         Reason reason = Problems.reason(delay.cause());
-        boolean isKey = KeyNames.isKey(job.name());
+        boolean isKey = job.policy().isKey();
         if (reason == Reason.SCHEDULER_BUSY && !isKey && job.isRejected(delay.timer())) {
             reason = Reason.SCHEDULER_REJECTS;
         } else if (delay.cancelled()) {
@@ -210,8 +209,12 @@ final class JobWatch {
                         "The leader is node " + directory.label(delay.leader());
                     default -> "";
                 };
-        JobProblem problem = Problems.of(reason, job.policy().isKey(), delay.since(), now, detail);
+        JobProblem problem = Problems.of(reason, isKey, delay.since(), now, detail);
         reported.put(job, problem);
+        if (reason == Reason.WAITING_FOR_NODE) {
+            // The application has asked for this wait, and the leader has logged it.
+            return;
+        }
         boolean isNews = episode.logged.add(reason);
         if (isKey) {
             keys.add(job.name(), problem);

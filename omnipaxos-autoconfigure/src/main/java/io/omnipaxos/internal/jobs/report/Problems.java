@@ -69,11 +69,13 @@ final class Problems {
             case WRITE_FAILED ->
                 "its leader cannot write the run record. Check the cluster's quorum and disks, or its database";
             case STILL_RUNNING ->
-                "its previous run is still in progress. If that run hangs, cancel it with the action cancel-job, and set "
+                "its run is taking unusually long, or delays the next one. If it hangs, cancel it with the action cancel-job, and set "
                         + option("timeout", keyed);
             case ABANDONED_RUNS ->
                 "it starts no further run until one of its abandoned runs ends, or this node restarts. The open transaction of the first may block the others, unless the job has "
                         + option("fenced", keyed);
+            case WAITING_FOR_NODE ->
+                "it waits for the run of a node that does not respond. The wait ends with the run's timeout. If that node has ended for good, use the action cancel-job";
             case MISSED ->
                 "no leader could start it in time. Start it with the action rerun-job or run-job, or set "
                         + option("catchUp", keyed);
