@@ -9,12 +9,14 @@ import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,19 +29,24 @@ final class KeyedJobRegistry {
 
     private final JobEnvironment environment;
     private final JobReporter reporter;
+    private final Predicate<JobStatus> runsElsewhere;
     private final Map<String, KeyReport> reports = new ConcurrentHashMap<>();
+    private final Map<String, KeyReport> undeclared = new ConcurrentHashMap<>();
     private final Map<String, KeyedJobRunner> runners = new ConcurrentHashMap<>();
 
-    KeyedJobRegistry(JobEnvironment environment, JobReporter reporter) {
+    KeyedJobRegistry(JobEnvironment environment, JobReporter reporter, Predicate<JobStatus> runsElsewhere) {
         this.reporter = reporter;
+        this.runsElsewhere = runsElsewhere;
         this.environment = environment;
     }
 
     void add(KeyedJobRunner runner) {
         reports.put(
                 runner.name(),
-                new KeyReport(runner.name(), environment, runner.declaration().clock(), reporter, runner));
+                new KeyReport(
+                        runner.name(), environment, runner.declaration().clock(), reporter, runsElsewhere, runner));
         runners.put(runner.name(), runner);
+        undeclared.remove(runner.name());
     }
 
     /** The keyed jobs that this node declares. */
@@ -64,7 +71,11 @@ final class KeyedJobRegistry {
         if (own != null) {
             return Optional.of(own);
         }
-        return hasKeys(job) ? Optional.of(new KeyReport(job, environment, clock, reporter, null)) : Optional.empty();
+        undeclared.keySet().removeIf(other -> !hasKeys(other));
+        return hasKeys(job)
+                ? Optional.of(undeclared.computeIfAbsent(
+                        job, first -> new KeyReport(job, environment, clock, reporter, runsElsewhere, null)))
+                : Optional.empty();
     }
 
     /** The derived name of an annotated job has a slash if that of its bean has one. */

@@ -24,6 +24,7 @@ import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +76,10 @@ public final class NodeJobs implements AutoCloseable {
         this.timer = timer;
         this.reporter = new JobReporter(environment);
         this.ticker = new JobTicker(environment, leaderships, reporter);
-        this.keyed = new KeyedJobRegistry(environment, reporter);
+        this.keyed = new KeyedJobRegistry(
+                environment,
+                reporter,
+                key -> named instanceof DynamicNames names && names.hasCandidates(KeyNames.leadership(key.name())));
     }
 
     /** Returns null if the context keeps no run records, or has a mock in place of {@link ScheduledJobs}. */
@@ -196,10 +200,27 @@ public final class NodeJobs implements AutoCloseable {
     public Set<String> names() {
         Set<String> names = new TreeSet<>(jobs.keySet());
         names.addAll(keyed.names());
-        environment.records().records().keySet().stream()
-                .filter(name -> !keyed.isKey(name))
-                .forEach(names::add);
+        Iterator<String> recorded = environment.records().records().keySet().iterator();
+        while (recorded.hasNext()) {
+            String name = recorded.next();
+            if (keyed.isKey(name)) {
+                // The digit 0 follows the slash, so this skips the other keys.
+                recorded = environment
+                        .records()
+                        .records()
+                        .tailMap(KeyNames.jobOf(name) + "0")
+                        .keySet()
+                        .iterator();
+            } else {
+                names.add(name);
+            }
+        }
         return names;
+    }
+
+    /** Whether {@link #find} has a result. Unlike that, it never scans keys. */
+    public boolean exists(String name) {
+        return keyedJob(name).isPresent() || find(name).isPresent();
     }
 
     public Optional<JobStatus> find(String name) {

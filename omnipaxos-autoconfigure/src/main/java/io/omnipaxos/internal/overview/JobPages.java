@@ -1,12 +1,15 @@
 package io.omnipaxos.internal.overview;
 
+import io.omnipaxos.internal.jobs.report.JobRow;
+import io.omnipaxos.internal.jobs.report.JobState;
+import io.omnipaxos.internal.jobs.report.KeyScan;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.overview.Problem.Kind;
 import io.omnipaxos.internal.overview.Timeline.Passed;
 import io.omnipaxos.internal.overview.Timeline.Run;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.JobWait;
+import io.omnipaxos.spring.scheduling.KeySummary;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,11 @@ final class JobPages {
     private static final int RUNS_PER_PAGE = 200;
     private static final int RANGES_PER_PAGE = 50;
     private static final int NEXT_TIMES = 5;
+    private static final int WORST_KEYS = 3;
+
+    /** The most entries of a timeline. */
+    private static final int MAX_LATEST = 50;
+
     private static final String ANY = "ANY";
     private static final String PROBLEM = "PROBLEM";
     private static final List<String> SORTS = List.of("state", "name", "next", "last");
@@ -98,13 +107,14 @@ final class JobPages {
     }
 
     Page<Job> jobs(Query query) {
-        return page(scan.all(), query);
+        return page(scan.all().stream().map(JobCheck::row).toList(), query);
     }
 
     Page<Job> keys(Query query) {
-        KeyScan keys = scan.keys(query.required("job"))
+        KeyScan.Sum keyed = scan.find(query.required("job"))
+                .map(JobCheck::keyed)
                 .orElseThrow(() -> new RefusedReadException(404, "there is no keyed job with this name"));
-        return page(keys.all(), query);
+        return page(keyed.keys().rows(), query);
     }
 
     Details details(Query query) {
@@ -115,77 +125,91 @@ final class JobPages {
                         () -> new RefusedReadException(404, "there is no such job or key; both are case-sensitive"));
         JobRecord.Totals totals = job.status().totals();
         return new Details(
-                describe(job, KeyScan.MAX_LATEST, KeyScan.MAX_LATEST, true),
+                describe(job, MAX_LATEST, MAX_LATEST, true),
                 nextTimes(job).stream().map(Instant::toString).toList(),
                 job.record().requestedReruns().stream().map(Texts::time).toList(),
                 new Totals(totals.started(), totals.interrupted(), totals.missed(), totals.skipped()));
     }
 
     private List<Instant> nextTimes(JobCheck job) {
-        KeyScan keys = job.keys();
-        if (keys == null) {
+        KeyScan.Sum keyed = job.keyed();
+        if (keyed == null) {
             return ScheduleTimes.next(job.status(), job.record(), clock.instant(), NEXT_TIMES);
         }
-        Stream<Instant> times = keys.all().stream()
-                .flatMap(key -> Stream.ofNullable(key.status().nextRun()));
-        return Top.of(times.distinct(), NEXT_TIMES, Comparator.<Instant>naturalOrder())
-                .sorted();
+        Stream<Instant> times = keyed.keys().rows().stream()
+                .map(JobRow::nextRun)
+                .filter(time -> time != Long.MAX_VALUE)
+                .distinct()
+                .map(Instant::ofEpochMilli);
+        return Top.of(times, NEXT_TIMES, Comparator.<Instant>naturalOrder()).sorted();
     }
 
-    private Page<Job> page(List<JobCheck> all, Query query) {
+    private Page<Job> page(List<JobRow> all, Query query) {
         Predicate<String> filter = query.filter();
-        Stream<JobCheck> matches = all.stream()
+        Stream<JobRow> matches = all.stream()
                 .filter(inState(query.choice("state", STATES)))
-                .filter(job -> filter.test(Objects.requireNonNullElse(job.key(), job.job())));
-        Page<JobCheck> page = Page.of(matches, order(query.choice("sort", SORTS)), query);
+                .filter(row -> filter.test(Objects.requireNonNullElse(KeyNames.keyOf(row.name()), row.name())));
+        Page<JobRow> page = Page.of(matches, order(query.choice("sort", SORTS)), query);
         int rows = Math.max(1, page.items().size());
-        int runs = Math.min(KeyScan.MAX_LATEST, RUNS_PER_PAGE / rows);
+        int runs = Math.min(MAX_LATEST, RUNS_PER_PAGE / rows);
         int ranges = Math.max(1, RANGES_PER_PAGE / rows);
-        return page.map(scanned -> describe(scan.find(scanned.status().name()).orElse(scanned), runs, ranges, false));
+        return new Page<>(
+                page.total(),
+                page.offset(),
+                page.limit(),
+                read(page.items())
+                        .map(job -> describe(job, runs, ranges, false))
+                        .toList());
     }
 
-    private static Predicate<JobCheck> inState(String state) {
+    /** Leaves out what was removed since the scan. */
+    private Stream<JobCheck> read(List<JobRow> rows) {
+        return rows.stream().flatMap(row -> scan.find(row.name()).stream());
+    }
+
+    private static Predicate<JobRow> inState(String state) {
         return switch (state) {
-            case ANY -> job -> true;
-            case PROBLEM -> job -> !job.problems().isEmpty();
+            case ANY -> row -> true;
+            case PROBLEM -> JobRow::hasProblem;
             default -> {
                 JobState wanted = JobState.valueOf(state);
-                yield job -> job.isIn(wanted);
+                yield row -> row.isIn(wanted);
             }
         };
     }
 
-    private static Comparator<JobCheck> order(String sort) {
+    private static Comparator<JobRow> order(String sort) {
         return switch (sort) {
-            case "name" -> JobCheck.BY_NAME;
-            case "next" ->
-                Comparator.comparing((JobCheck job) ->
-                                Objects.requireNonNullElse(job.status().nextRun(), Instant.MAX))
-                        .thenComparing(JobCheck.BY_NAME);
-            case "last" ->
-                Comparator.comparingLong(JobCheck::lastStart).reversed().thenComparing(JobCheck.BY_NAME);
-            default -> JobCheck.WORST_FIRST;
+            case "name" -> JobRow.BY_NAME;
+            case "next" -> Comparator.comparingLong(JobRow::nextRun).thenComparing(JobRow.BY_NAME);
+            case "last" -> latestFirst(JobRow::lastStart);
+            default -> JobRow.WORST_FIRST;
         };
+    }
+
+    private static Comparator<JobRow> latestFirst(ToLongFunction<JobRow> time) {
+        return Comparator.comparingLong(time).reversed().thenComparing(JobRow.BY_NAME);
     }
 
     private Job describe(JobCheck job, int maxRuns, int maxRanges, boolean detailed) {
         JobStatus status = job.status();
-        KeyScan keys = job.keys();
-        List<Timeline> ran = keys == null ? List.of(new Timeline(job, null, nodes)) : timelines(keys.latest(), maxRuns);
-        List<Timeline> passed = keys == null ? ran : timelines(keys.latestPassed(), maxRanges);
+        KeyScan.Sum keys = job.keyed();
+        List<Timeline> ran =
+                keys == null ? List.of(new Timeline(job, null, nodes)) : timelines(keys, JobRow::lastStart, maxRuns);
+        List<Timeline> passed = keys == null ? ran : timelines(keys, JobRow::lastPassed, maxRanges);
         String leadership = status.leadership();
         JobWait wait = status.waitingFor();
         return new Job(
-                job.job(),
-                job.key(),
-                job.state(),
+                KeyNames.jobOf(status.name()),
+                KeyNames.keyOf(status.name()),
+                job.row().state(),
                 job.problems().isEmpty() ? null : job.problems().get(0),
                 status.schedules(),
                 leadership == null || KeyNames.isInternal(leadership) ? null : leadership,
                 keys == null ? holder.apply(status) : null,
                 status.declared(),
                 status.recorded(),
-                keys == null ? status.paused() : job.record().paused(),
+                status.paused(),
                 status.runRequested(),
                 Texts.time(status.runningSince()),
                 wait == null ? null : new Wait(wait.node(), wait.host(), wait.alive(), Texts.time(wait.until())),
@@ -196,28 +220,32 @@ final class JobPages {
                 keys == null ? null : describe(keys));
     }
 
-    private List<Timeline> timelines(List<JobCheck> keys, int limit) {
-        return keys.stream()
-                .limit(limit)
-                .map(key -> new Timeline(key, key.key(), nodes))
+    private List<Timeline> timelines(KeyScan.Sum keyed, ToLongFunction<JobRow> time, int limit) {
+        Stream<JobRow> rows = keyed.keys().rows().stream().filter(row -> time.applyAsLong(row) != 0);
+        return read(Top.of(rows, limit, latestFirst(time)).sorted())
+                .map(key -> new Timeline(key, KeyNames.keyOf(key.status().name()), nodes))
                 .toList();
     }
 
-    private static Keys describe(KeyScan keys) {
-        String error = keys.summary().listingError();
+    private static Keys describe(KeyScan.Sum keyed) {
+        KeyScan keys = keyed.keys();
+        KeySummary summary = keyed.summary();
+        String error = summary.listingError();
         return new Keys(
-                keys.all().size(),
-                keys.running(),
-                keys.count(Kind.JOB_FAILED),
-                keys.count(Kind.JOB_HUNG),
-                keys.count(Kind.JOB_OVERDUE),
-                keys.count(Kind.JOB_MISSED),
-                keys.count(Kind.KEY_INVALID),
-                keys.count(Kind.JOB_PAUSED),
-                Texts.time(keys.summary().listedAt()),
+                summary.keys(),
+                summary.running(),
+                keys.count(JobState.FAILED),
+                keys.count(JobState.HUNG),
+                keys.count(JobState.OVERDUE),
+                keys.count(JobState.MISSED),
+                summary.invalid(),
+                summary.paused(),
+                Texts.time(summary.listedAt()),
                 error == null ? null : Texts.shortened(error),
-                keys.worst().stream()
-                        .map(key -> new WorstKey(key.key(), key.state()))
+                Top.of(keys.rows().stream().filter(JobRow::hasProblem), WORST_KEYS, JobRow.WORST_FIRST)
+                        .sorted()
+                        .stream()
+                        .map(key -> new WorstKey(KeyNames.keyOf(key.name()), key.state()))
                         .toList());
     }
 }

@@ -1,22 +1,21 @@
 package io.omnipaxos.internal.overview;
 
-import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.jobs.NodeJobs;
+import io.omnipaxos.internal.jobs.report.JobCondition;
+import io.omnipaxos.internal.jobs.report.KeyScan;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
-/** Checks all jobs and keys for problems, on the caller's thread. It locks one job at a time. Thread-safe. */
+/** Checks jobs for problems. It keeps nothing: the keys of a job come from the {@link KeyScan} that all readers share. Thread-safe. */
 public final class JobScan {
 
     private final ScheduledJobs jobs;
     private final Predicate<JobStatus> runsElsewhere;
-    private final CachedScan<List<JobCheck>> all = new CachedScan<>(this::scanJobs, JobScan::size);
-    private final Map<String, CachedScan<Optional<KeyScan>>> keyed = new ConcurrentHashMap<>();
 
     /** Creates a scan that judges only the jobs of this node. */
     public JobScan(ScheduledJobs jobs) {
@@ -31,6 +30,7 @@ public final class JobScan {
     /** Describes each problem that has a {@link Reason} in one line, in the order of the jobs' names. */
     public List<String> describeProblems() {
         return all().stream()
+                .filter(job -> job.status().declared())
                 .flatMap(job -> job.problems().stream())
                 .filter(problem -> problem.reason() != null)
                 .map(JobScan::describe)
@@ -44,72 +44,22 @@ public final class JobScan {
                 + problem.message();
     }
 
-    /** Empty unless the job has keys. */
-    public Optional<JobFigures> figuresOfKeyed(String job) {
-        return keys(job).map(KeyScan::figures);
-    }
-
-    /** All jobs, without their keys. With many jobs or keys, the list can be some seconds old. */
+    /** All jobs, without their keys. */
     List<JobCheck> all() {
-        return all.get();
+        return jobs.all().stream().map(this::check).toList();
     }
 
-    /** A job or key as it is now. Only the keys of a keyed job can be as old as {@link #all}. */
+    /** A job or key as it is now. Only the keys of a keyed job can come from an earlier scan. */
     Optional<JobCheck> find(String name) {
-        return findKeyed(name).or(() -> jobs.find(name).map(this::check));
-    }
-
-    Optional<KeyScan> keys(String job) {
-        CachedScan<Optional<KeyScan>> scan = keyed.get(job);
-        if (scan == null) {
-            if (jobs.keySummary(job).isEmpty()) {
-                return Optional.empty();
-            }
-            scan = keyed.computeIfAbsent(
-                    job,
-                    unused -> new CachedScan<>(
-                            () -> scanKeys(job),
-                            found -> found.map(keys -> keys.all().size()).orElse(0)));
-        }
-        return scan.get();
-    }
-
-    private List<JobCheck> scanJobs() {
-        List<JobCheck> found = jobs.all().stream()
-                .map(job -> findKeyed(job.name()).orElseGet(() -> check(job)))
-                .toList();
-        keyed.keySet().retainAll(found.stream().map(JobCheck::job).collect(Collectors.toSet()));
-        return found;
-    }
-
-    private Optional<JobCheck> findKeyed(String name) {
-        return KeyNames.isKey(name)
-                ? Optional.empty()
-                : keys(name).map(keys -> JobCheck.ofKeyed(jobs.record(name), keys));
+        return jobs.find(name).map(this::check);
     }
 
     private JobCheck check(JobStatus job) {
-        return JobCheck.of(job, jobs.record(job.name()), runsElsewhere);
-    }
-
-    private Optional<KeyScan> scanKeys(String job) {
-        return jobs.find(job)
-                .flatMap(status -> jobs.keySummary(job)
-                        .map(summary -> KeyScan.of(
-                                status,
-                                summary,
-                                jobs.keys(job).stream()
-                                        .flatMap(key -> find(KeyNames.jobName(job, key)).stream())
-                                        .toList())));
-    }
-
-    private static int size(List<JobCheck> checked) {
-        return checked.size() + countKeys(checked);
-    }
-
-    static int countKeys(List<JobCheck> checked) {
-        return checked.stream()
-                .mapToInt(job -> job.keys() == null ? 0 : job.keys().all().size())
-                .sum();
+        JobRecord record = jobs.record(job.name());
+        NodeJobs node = jobs.node();
+        return node.keyedJob(job.name())
+                .map(report -> JobCheck.ofKeyed(record, report.sum()))
+                .orElseGet(() -> JobCheck.of(
+                        JobCondition.of(job, record, runsElsewhere, node.clock().millis())));
     }
 }

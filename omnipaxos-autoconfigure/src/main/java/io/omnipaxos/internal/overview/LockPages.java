@@ -4,6 +4,7 @@ import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.LockStatus;
 import io.omnipaxos.internal.overview.Problem.Kind;
 import io.omnipaxos.internal.overview.Problem.Severity;
+import io.omnipaxos.internal.scan.CachedScan;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;

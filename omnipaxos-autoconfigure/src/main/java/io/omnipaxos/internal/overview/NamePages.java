@@ -2,6 +2,7 @@ package io.omnipaxos.internal.overview;
 
 import io.omnipaxos.internal.overview.Problem.Kind;
 import io.omnipaxos.internal.overview.Problem.Severity;
+import io.omnipaxos.internal.scan.CachedScan;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
 import java.util.ArrayList;

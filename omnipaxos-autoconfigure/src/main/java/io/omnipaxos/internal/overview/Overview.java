@@ -3,6 +3,7 @@ package io.omnipaxos.internal.overview;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.SessionStatus;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.jobs.report.JobRow;
 import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.internal.once.RunOnceRecords;
 import io.omnipaxos.internal.overview.Nodes.Member;
@@ -115,8 +116,7 @@ public final class Overview {
                     200,
                     switch (section) {
                         case "overview" -> summary(status);
-                        case "jobs" ->
-                            jobs == null ? Page.of(Stream.empty(), JobCheck.BY_NAME, query) : jobs.jobs(query);
+                        case "jobs" -> jobs == null ? Page.of(Stream.empty(), JobRow.BY_NAME, query) : jobs.jobs(query);
                         case "job" -> recordedJobs().details(query);
                         case "keys" -> recordedJobs().keys(query);
                         case "names" -> names.read(query, nodes);
@@ -141,7 +141,7 @@ public final class Overview {
 
     private List<Node> unrecordedOn(List<JobCheck> checked, Node self) {
         return checked.stream()
-                .filter(job -> job.keys() == null && !job.status().recorded())
+                .filter(job -> job.keyed() == null && !job.status().recorded())
                 .flatMap(job -> Stream.ofNullable(holder.apply(job.status())))
                 .filter(node -> node.pid() != self.pid())
                 .distinct()
@@ -179,7 +179,10 @@ public final class Overview {
                 unrecordedOn(checked, self),
                 new Counts(
                         checked.size(),
-                        JobScan.countKeys(checked),
+                        checked.stream()
+                                .flatMap(job -> Stream.ofNullable(job.keyed()))
+                                .mapToInt(keyed -> keyed.summary().keys())
+                                .sum(),
                         names.count(),
                         session.clusterLocks(),
                         runOnce.count()));

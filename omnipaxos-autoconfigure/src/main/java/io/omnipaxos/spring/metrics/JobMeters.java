@@ -4,9 +4,9 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.omnipaxos.internal.overview.JobFigures;
-import io.omnipaxos.internal.overview.JobScan;
-import io.omnipaxos.internal.overview.JobState;
+import io.omnipaxos.internal.jobs.report.JobFigures;
+import io.omnipaxos.internal.jobs.report.JobState;
+import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
@@ -23,13 +23,13 @@ public final class JobMeters implements AutoCloseable {
 
     private final MeterRegistry registry;
     private final ScheduledJobs jobs;
-    private final JobScan scan;
+
     private final List<Meter> meters = new CopyOnWriteArrayList<>();
 
     public JobMeters(MeterRegistry registry, ScheduledJobs jobs) {
         this.registry = registry;
         this.jobs = jobs;
-        this.scan = new JobScan(jobs);
+
         jobs.onDeclared(this::register);
     }
 
@@ -41,10 +41,12 @@ public final class JobMeters implements AutoCloseable {
                     .tag("outcome", event.name().toLowerCase(Locale.ROOT))
                     .register(registry));
         }
-        boolean keyed = jobs.keySummary(job).isPresent();
+        Optional<KeyReport> keyed = jobs.node().keyedJob(job);
         Gauges gauges = new Gauges(
                 job,
-                keyed ? () -> scan.figuresOfKeyed(job) : () -> jobs.find(job).map(JobFigures::of));
+                keyed.isPresent()
+                        ? () -> keyed.map(report -> report.sum().figures())
+                        : () -> jobs.find(job).map(JobFigures::of));
         gauges.add(
                 "overdue",
                 "seconds",
@@ -64,7 +66,7 @@ public final class JobMeters implements AutoCloseable {
                     "reason",
                     reason.name().toLowerCase(Locale.ROOT));
         }
-        if (keyed) {
+        if (keyed.isPresent()) {
             for (JobState state : JobState.values()) {
                 gauges.add(
                         "keys",

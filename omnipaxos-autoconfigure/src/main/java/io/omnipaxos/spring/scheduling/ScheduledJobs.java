@@ -138,7 +138,10 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         return jobs.keyedJob(job).map(KeyReport::keys).orElse(List.of());
     }
 
-    /** Counts the keys of a keyed job. With many keys, the result can be a second old. Empty for any other name. */
+    /**
+     * Counts the keys of a keyed job. Above 100 keys, a result is reused for twenty times as long as the count took.
+     * Empty for any other name.
+     */
     public Optional<KeySummary> keySummary(String job) {
         return jobs.keyedJob(job).map(report -> report.sum().summary());
     }
@@ -167,7 +170,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     }
 
     private void warnOfRequestInTransaction(String name) {
-        if (find(name).isPresent() && requestedInTransaction.add(KeyNames.jobOf(name))) {
+        if (jobs.exists(name) && requestedInTransaction.add(KeyNames.jobOf(name))) {
             LOGGER.warn(
                     "A run of the job {} was requested inside a transaction, so it can start before the commit and miss the changes."
                             + " Request it after the commit, for example in a @TransactionalEventListener",
@@ -203,7 +206,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      *     feature level 3, or {@link io.omnipaxos.node.AppendException}
      */
     public CompletableFuture<Void> rerun(String name, Instant scheduledTime) {
-        return find(name).isEmpty() ? unknownJob() : new JobInterventions(environment).rerun(name, scheduledTime);
+        return !jobs.exists(name) ? unknownJob() : new JobInterventions(environment).rerun(name, scheduledTime);
     }
 
     /**
@@ -225,7 +228,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      */
     public CompletableFuture<Void> cancel(String name, Instant startedBy) {
         Job own = jobs.own(name);
-        return find(name).isEmpty()
+        return !jobs.exists(name)
                 ? unknownJob()
                 : new JobInterventions(environment)
                         .cancel(
@@ -245,7 +248,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
     }
 
     private CompletableFuture<Void> operate(String name, JobCommand command, String effect) {
-        if (find(name).isEmpty()) {
+        if (!jobs.exists(name)) {
             return unknownJob();
         }
         if (!isOperable()) {

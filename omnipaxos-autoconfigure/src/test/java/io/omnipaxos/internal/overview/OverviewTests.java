@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.Mockito.mock;
@@ -11,14 +12,21 @@ import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.LockStatus;
 import io.omnipaxos.coordination.SessionStatus;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.jobs.NodeJobs;
+import io.omnipaxos.internal.jobs.report.JobCondition;
+import io.omnipaxos.internal.jobs.report.JobFigures;
+import io.omnipaxos.internal.jobs.report.KeyReport;
+import io.omnipaxos.internal.jobs.report.KeyScan;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.internal.once.RunOnceRecord;
 import io.omnipaxos.internal.once.RunOnceRecords;
+import io.omnipaxos.internal.scan.CachedScan;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
+import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
@@ -29,7 +37,6 @@ import io.omnipaxos.spring.json.Json;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.JobStatus;
-import io.omnipaxos.spring.scheduling.KeySummary;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.time.Duration;
@@ -74,6 +81,7 @@ class OverviewTests {
     private final List<NameStatus> names = new ArrayList<>();
     private final List<RunOnceRecord> unfinished = new ArrayList<>();
     private final List<ComponentProblem> components = new ArrayList<>();
+    private NodeStatus status = TestStatus.leading();
     private int largestBatch;
     private Overview overview;
 
@@ -85,12 +93,12 @@ class OverviewTests {
                         .toList());
         when(jobs.find(any())).then(call -> Optional.ofNullable(statuses.get(call.<String>getArgument(0))));
         when(jobs.record(any())).then(call -> records.getOrDefault(call.<String>getArgument(0), JobRecord.EMPTY));
-        when(jobs.keys("export"))
-                .then(call -> statuses.keySet().stream()
-                        .filter(KeyNames::isKey)
-                        .map(KeyNames::keyOf)
-                        .toList());
-        when(jobs.keySummary("export")).thenReturn(Optional.of(new KeySummary(0, 0, 0, 0, 0, 0, 0, null, NOW, null)));
+        NodeJobs node = mock(withSettings().stubOnly());
+        KeyReport export = mock(withSettings().stubOnly());
+        when(jobs.node()).thenReturn(node);
+        when(node.clock()).thenReturn(Clock.fixed(NOW, ZoneOffset.UTC));
+        when(node.keyedJob("export")).thenReturn(Optional.of(export));
+        when(export.sum()).then(call -> export());
         Leaderships leaderships = mock();
         when(leaderships.status()).thenReturn(names);
         when(coordinator.leaderships()).thenReturn(leaderships);
@@ -100,11 +108,19 @@ class OverviewTests {
         overview = overviewOf(jobs);
     }
 
+    private KeyScan.Sum export() {
+        Stream<JobCondition> keys = statuses.values().stream()
+                .filter(job -> KeyNames.isKey(job.name()))
+                .map(key -> JobCondition.of(key, records.get(key.name()), other -> false, NOW.toEpochMilli()));
+        return new KeyScan(keys, key -> false, key -> null)
+                .sum("export", true, false, statuses.get("export").problem(), NOW);
+    }
+
     private Overview overviewOf(@Nullable ScheduledJobs recorded) {
         RunOnceRecords once = mock();
         when(once.unfinished()).thenReturn(unfinished);
         return new Overview(new Overview.Sources(
-                () -> Optional.of(TestStatus.leading()),
+                () -> Optional.of(status),
                 true,
                 NodeDirectory.NONE,
                 mock(Leadership.class),
@@ -157,20 +173,39 @@ class OverviewTests {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "1, 59, RUNNING",
-        "1, 61, HUNG",
-        "60, 599, RUNNING",
-        "60, 601, HUNG",
-        "0, 3599, RUNNING",
-        "0, 3601, HUNG"
-    })
-    void aRunIsHungLongBeforeItsNextTime(long usualSeconds, long seconds, String state) {
-        RunRecord earlier =
-                run(1, 7, 1, usualSeconds == 0 ? Outcome.CANCELLED : Outcome.SUCCEEDED, usualSeconds * 1000);
-        put("nightly", true, null, Duration.ofSeconds(seconds), List.of(earlier), List.of());
+    @CsvSource({"659, RUNNING", "661, HUNG"})
+    void aNodeWithoutTheJobJudgesItsRunByTheSameRule(long seconds, String state) {
+        long start = NOW.minusSeconds(seconds).toEpochMilli();
+        RunRecord current = RunRecord.running(
+                new Turn(7, 9), new RunRecord.Claim(HOURLY, RunRecord.Trigger.SCHEDULE, start, start, 2, 1, "app-2"));
+        put(
+                "nightly",
+                false,
+                null,
+                Duration.ofSeconds(seconds),
+                List.of(run(1, 7, 2, Outcome.SUCCEEDED, 60_000), current),
+                List.of());
+        names.add(new NameStatus("workers", 2L, 7, List.of(2L), false, false, List.of()));
 
         assertThat(texts(read("jobs").get("items"), "state")).containsExactly(state);
+    }
+
+    @Test
+    void anUnraisedFeatureLevelIsShown() {
+        status = TestStatus.belowItsFeatureLevel();
+
+        assertThat(texts(read("overview").get("problems"), "message"))
+                .contains("The cluster is at feature level 2 of 3");
+    }
+
+    @Test
+    void aLongWaitForASilentNodeIsAWarning() {
+        job("bill", Reason.WAITING_FOR_NODE);
+
+        assertThat(read("overview").get("problems")).anySatisfy(problem -> {
+            assertThat(kindAndTarget(problem)).isEqualTo("JOB_OVERDUE bill");
+            assertThat(problem.get("severity").asString()).isEqualTo("WARNING");
+        });
     }
 
     @ParameterizedTest
@@ -274,7 +309,7 @@ class OverviewTests {
         job("export/b", Reason.STILL_RUNNING);
         put("export/removed", false, null, Duration.ZERO, List.of(run(1, 7, 1, Outcome.FAILED, 1)), List.of());
 
-        JobFigures figures = new JobScan(jobs).figuresOfKeyed("export").orElseThrow();
+        JobFigures figures = export().figures();
 
         assertThat(figures.problems()).containsOnlyKeys(Reason.KEYS_NOT_LISTED, Reason.FAILED, Reason.STILL_RUNNING);
         assertThat(figures.failures()).isZero();
@@ -374,6 +409,30 @@ class OverviewTests {
         } finally {
             slow.complete(2L);
         }
+    }
+
+    @Test
+    void aSlowScanIsRepeatedOnceWithoutDelayingAnyReader() {
+        AtomicLong seconds = new AtomicLong();
+        AtomicInteger scans = new AtomicInteger();
+        CompletableFuture<Long> slow = new CompletableFuture<>();
+        CachedScan<Long> scan = new CachedScan<>(
+                () -> scans.incrementAndGet() == 1 ? seconds.incrementAndGet() : slow.join(),
+                unused -> CachedScan.SMALL + 1,
+                () -> TimeUnit.SECONDS.toNanos(seconds.get()));
+        scan.get();
+        seconds.set(60);
+
+        try {
+            assertThat(CompletableFuture.supplyAsync(() -> List.of(scan.get(), scan.get())))
+                    .succeedsWithin(Duration.ofSeconds(60))
+                    .isEqualTo(List.of(1L, 1L));
+        } finally {
+            slow.complete(2L);
+        }
+
+        await().until(() -> scan.get() == 2L);
+        assertThat(scans).hasValue(2);
     }
 
     private static String kindAndTarget(JsonNode problem) {

@@ -31,6 +31,14 @@ class OmniPaxosHealthIndicatorTests {
     }
 
     @Test
+    void isUpAndShowsAnUnraisedFeatureLevel() {
+        Health health = health(TestStatus.belowItsFeatureLevel());
+
+        assertThat(health.getStatus()).isEqualTo(Status.UP);
+        assertThat(health.getDetails()).containsEntry("featureLevel", "The cluster is at feature level 2 of 3");
+    }
+
+    @Test
     void isUnknownBeforeTheFirstElection() {
         Health health = health(TestStatus.leaderless(Duration.ofSeconds(1), false));
 

@@ -1,9 +1,13 @@
 package io.omnipaxos.spring.actuate;
 
+import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.when;
+
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
+import io.omnipaxos.node.FeatureStatus;
 import io.omnipaxos.node.NodeEvent;
 import io.omnipaxos.node.NodeEvent.Kind;
 import io.omnipaxos.node.NodeStatus;
@@ -16,6 +20,7 @@ import io.omnipaxos.transport.MessageCounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** States of node 1 of three. */
 public final class TestStatus {
@@ -57,6 +62,14 @@ public final class TestStatus {
                         new LeaderChange(Instant.parse("2026-01-01T00:00:00Z"), null, "the lease ended"),
                         new LeaderChange(Instant.parse("2026-01-01T00:00:01Z"), leader, "elected")),
                 List.of(new NodeEvent(Instant.parse("2026-01-01T00:00:01Z"), Kind.LEADER, "elected")));
+    }
+
+    public static NodeStatus belowItsFeatureLevel() {
+        NodeStatus status = spy(leading());
+        when(status.features())
+                .thenReturn(new FeatureStatus(
+                        2, new FeatureStatus.Release("0.5.0", 3), Map.of(), "The cluster is at feature level 2 of 3"));
+        return status;
     }
 
     static NodeStatus following(long leader) {

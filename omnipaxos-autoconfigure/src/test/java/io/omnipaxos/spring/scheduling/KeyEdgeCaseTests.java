@@ -4,6 +4,11 @@ import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.report.JobFigures;
+import io.omnipaxos.internal.jobs.report.JobState;
+import io.omnipaxos.internal.jobs.report.KeyReport;
+import io.omnipaxos.internal.jobs.report.KeyScan;
+import io.omnipaxos.internal.overview.JobScan;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Started;
@@ -60,15 +65,71 @@ class KeyEdgeCaseTests {
         keys.pass("4s");
         keys.cluster.appends = 0;
         List<JobProblem> problems = new ArrayList<>();
+        List<JobFigures> figures = new ArrayList<>();
+        List<String> health = new ArrayList<>();
         node.work = key -> {
             keys.pass("2s");
             problems.add(node.jobs.find(JOB).orElseThrow().problem());
+            figures.add(node.jobs.node().keyedJob(JOB).orElseThrow().sum().figures());
+            health.addAll(new JobScan(node.jobs).describeProblems());
         };
 
         keys.pass("6m");
 
         assertThat(problems).hasSize(tenants).containsOnlyNulls();
+        assertThat(health).isEmpty();
+        assertThat(figures).allSatisfy(each -> {
+            assertThat(each.overdue()).isZero();
+            assertThat(each.keysByState()).containsOnlyKeys(JobState.RUNNING, JobState.OK);
+        });
         assertThat(keys.cluster.appends).isEqualTo(2L * tenants);
+    }
+
+    @Test
+    void overdueKeysAreLoggedOnceForTheirJob(CapturedOutput output) {
+        keys.options = keys.options.concurrency(1);
+        IntStream.range(0, 21).forEach(i -> keys.put(JobKey.cron("k" + i, "5 0 0 * * *", UTC)));
+        Node node = keys.node();
+        List<String> health = new ArrayList<>();
+        node.work = key -> {
+            node.work = other -> {};
+            keys.pass("3m");
+            health.addAll(new JobScan(node.jobs).describeProblems());
+        };
+
+        keys.pass("4m");
+
+        assertThat(health).singleElement().asString().contains("(1 of 20 keys): SCHEDULER_BUSY");
+        assertThat(output.getAll().lines().filter(line -> line.contains("overdue")))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("The job export has 20 overdue key(s)", "SCHEDULER_BUSY"),
+                        line -> assertThat(line).contains("The job export no longer has overdue keys"));
+    }
+
+    @Test
+    void allReadersShareOneScanOfManyKeysButSeeAPauseAtOnce() {
+        IntStream.range(0, 150).forEach(i -> keys.put(JobKey.cron("k" + i, "5 0 0 * * *", UTC)));
+        Node node = keys.node();
+        node.work = key -> {
+            if (key.equals("k7")) {
+                throw new IllegalStateException("no stock");
+            }
+        };
+        keys.pass("30s");
+        KeyReport report = node.jobs.node().keyedJob(JOB).orElseThrow();
+        KeyScan scan = report.sum().keys();
+
+        node.jobs.pause(JOB).join();
+
+        assertThat(new JobScan(node.jobs).describeProblems())
+                .singleElement()
+                .asString()
+                .contains(JOB + "/k7: FAILED", "no stock");
+        assertThat(node.jobs.find(JOB).orElseThrow().paused()).isTrue();
+        assertThat(node.summary().failing()).isOne();
+        assertThat(report.sum().keys()).isSameAs(scan);
+        keys.pass("2s");
+        assertThat(report.sum().keys()).isNotSameAs(scan);
     }
 
     @Test

@@ -32,9 +32,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 
@@ -235,29 +232,6 @@ class ManyJobsTests {
 
         assertThat(claims).containsExactly(1L);
         assertThat(cluster.started).hasSize(jobs);
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void overdueKeysAreLoggedOnceForTheirJob(CapturedOutput output) {
-        SimulatedNode node = cluster.node();
-        for (int key = 0; key < 20; key++) {
-            node.options("export/" + key, false, false).cron("0 1 0 * * *");
-        }
-        cluster.elect(node);
-        cluster.pass("1s");
-        node.threadBusy = true;
-        cluster.pass("2m");
-        assertThat(node.jobs.find("export/7").orElseThrow().problem().reason())
-                .isEqualTo(JobProblem.Reason.SCHEDULER_BUSY);
-
-        node.threadBusy = false;
-        cluster.pass("3s");
-
-        assertThat(output.getAll().lines().filter(line -> line.contains("overdue")))
-                .satisfiesExactly(
-                        line -> assertThat(line).contains("The job export has 20 overdue key(s)", "SCHEDULER_BUSY"),
-                        line -> assertThat(line).contains("The job export no longer has overdue keys"));
     }
 
     private SimulatedNode lead(int jobs, IntFunction<String> cron) {

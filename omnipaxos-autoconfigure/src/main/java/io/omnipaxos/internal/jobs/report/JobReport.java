@@ -44,7 +44,7 @@ public final class JobReport {
     }
 
     /** Returns the problem of a job or key that only other nodes declare, as far as its record shows it. */
-    public static @Nullable JobProblem ofUndeclared(JobRecord record, boolean keyed, long now) {
+    static @Nullable JobProblem ofUndeclared(JobRecord record, boolean keyed, long now) {
         long unusual = Assessment.unusuallyLongFrom(record.runs());
         return now - JobWatch.tolerance(Assessment.Cause.STILL_RUNNING).toMillis() >= unusual
                 ? Problems.of(Reason.STILL_RUNNING, keyed, unusual, now, "")

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.report;
 
+import io.omnipaxos.internal.jobs.engine.Assessment;
 import io.omnipaxos.internal.jobs.engine.Notice;
 import io.omnipaxos.internal.jobs.engine.RunRef;
 import io.omnipaxos.internal.jobs.runtime.Job;
@@ -23,7 +24,11 @@ public final class JobReporter implements JobObserver {
     }
 
     public JobStatus status(Job job) {
-        return JobReport.of(job, job.assess(), watch.reported(job), misses.of(job.name()));
+        return status(job, job.assess());
+    }
+
+    JobStatus status(Job job, Assessment assessment) {
+        return JobReport.of(job, assessment, watch.reported(job), misses.of(job.name()));
     }
 
     /** Whether Spring still has a timer for a job, or has lost it with its scheduler. */

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.report;
 
+import io.omnipaxos.internal.jobs.engine.Assessment;
 import io.omnipaxos.internal.jobs.keys.KeyGroup;
 import io.omnipaxos.internal.jobs.keys.KeyList;
 import io.omnipaxos.internal.jobs.keys.KeyListing;
@@ -8,44 +9,22 @@ import io.omnipaxos.internal.jobs.keys.KeyedRecord;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.scan.CachedScan;
 import io.omnipaxos.service.job.JobRecord;
-import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.JobStatus;
-import io.omnipaxos.spring.scheduling.KeySummary;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a keyed job and its keys for operators. On a node that does not declare the job, only its records are known. Thread-safe. */
 public final class KeyReport {
-
-    /** Each meter asks for the sum, so that of more keys is reused for a moment. */
-    private static final int MAX_UNCACHED = 500;
-
-    private static final long CACHE_MILLIS = 1000;
-
-    /** The reasons that are not a delay. */
-    private static final Set<Reason> PAST = EnumSet.of(
-            Reason.MISSED, Reason.FAILED, Reason.TIMED_OUT, Reason.INTERRUPTED, Reason.SKIPPED, Reason.INVALID_KEY);
-
-    private static final Comparator<JobProblem> WORST_FIRST = Comparator.comparing(
-                    (JobProblem problem) -> PAST.contains(problem.reason()))
-            .thenComparing(problem -> problem.reason() == Reason.INVALID_KEY)
-            .thenComparing(JobProblem::since);
 
     private final String job;
     private final JobEnvironment environment;
@@ -53,16 +32,16 @@ public final class KeyReport {
     private final JobReporter reporter;
     private final @Nullable KeyGroup group;
     private final @Nullable KeyListing listing;
-    private volatile @Nullable Sum cached;
+    private final Predicate<JobStatus> runsElsewhere;
+    private final CachedScan<KeyScan> scan;
 
-    /** All keys together. */
-    public record Sum(JobStatus status, KeySummary summary, long at) {}
-
+    /** @param runsElsewhere whether another node lists a key */
     public KeyReport(
             String job,
             JobEnvironment environment,
             Clock clock,
             JobReporter reporter,
+            Predicate<JobStatus> runsElsewhere,
             @Nullable KeyedJobRunner runner) {
         this.reporter = reporter;
         this.job = job;
@@ -70,45 +49,56 @@ public final class KeyReport {
         this.clock = clock;
         this.group = runner == null ? null : runner.group();
         this.listing = runner == null ? null : runner.listing();
+        this.runsElsewhere = runsElsewhere;
+        this.scan = new CachedScan<>(this::scan, found -> found.rows().size(), environment.thread()::nanos);
     }
 
     public List<String> keys() {
-        return unsortedKeys().stream().sorted().toList();
+        return unsortedKeys().sorted().toList();
     }
 
-    private Set<String> unsortedKeys() {
-        Set<String> keys = new HashSet<>();
-        KeyedRecord.ofKeys(job, environment)
-                .keySet()
-                .forEach(name -> keys.add(Objects.requireNonNull(KeyNames.keyOf(name))));
-        if (group != null) {
-            keys.addAll(group.keys());
-            keys.addAll(group.list().valid().keySet());
-            keys.addAll(group.list().invalid().keySet());
-        }
-        return keys;
+    private Stream<String> unsortedKeys() {
+        KeyList list = list();
+        Stream<String> recorded = KeyedRecord.ofKeys(job, environment).keySet().stream()
+                .map(name -> Objects.requireNonNull(KeyNames.keyOf(name)));
+        Stream<String> unlisted = Stream.concat(recorded, group == null ? Stream.empty() : group.keys().stream())
+                .filter(key -> !list.contains(key))
+                .distinct();
+        return Stream.concat(Stream.concat(list.valid().keySet().stream(), list.invalid().keySet().stream()), unlisted);
+    }
+
+    private KeyList list() {
+        return group == null ? KeyList.NONE : group.list();
     }
 
     public Optional<JobStatus> find(String key) {
-        long now = clock.millis();
-        KeyList list = group == null ? KeyList.NONE : group.list();
+        return Optional.ofNullable(condition(key, environment.records()::record))
+                .map(JobCondition::status);
+    }
+
+    /** @param records reads the record of a key that has no job on this node */
+    private @Nullable JobCondition condition(String key, Function<String, JobRecord> records) {
+        KeyList list = list();
         KeyList.Valid valid = list.valid().get(key);
         Job own = group == null ? null : group.job(key);
         if (own != null && valid != null) {
-            return Optional.of(reporter.status(own));
+            Assessment assessment = own.assess();
+            return JobCondition.of(
+                    reporter.status(own, assessment), assessment.record(), runsElsewhere, assessment.now());
         }
         String name = KeyNames.jobName(job, key);
-        JobRecord stored = environment.records().record(name);
+        JobRecord stored = records.apply(name);
         if (stored.isEmpty() && !list.contains(key) && own == null) {
-            return Optional.empty();
+            return null;
         }
+        long now = clock.millis();
         JobRecord record = KeyedRecord.view(stored, environment.records().record(job));
         KeyList.Invalid invalid = list.invalid().get(key);
         List<String> schedules =
                 valid != null ? List.of(valid.schedule()) : invalid != null ? List.of("invalid") : List.of();
         JobProblem problem =
                 invalid == null ? null : Problems.of(Reason.INVALID_KEY, true, invalid.since(), now, invalid.error());
-        return Optional.of(JobReport.ofRecord(name, record, schedules, problem, now));
+        return JobCondition.of(JobReport.ofRecord(name, record, schedules, problem, now), record, runsElsewhere, now);
     }
 
     private @Nullable JobProblem unlisted(long now) {
@@ -118,112 +108,23 @@ public final class KeyReport {
                 : Problems.of(Reason.KEYS_NOT_LISTED, true, failure.since(), now, failure.detail());
     }
 
-    public Sum sum() {
-        long now = clock.millis();
-        boolean paused = environment.records().record(job).paused();
-        Sum sum = cached;
-        if (sum == null
-                || sum.summary().keys() <= MAX_UNCACHED
-                || sum.status().paused() != paused
-                || Math.abs(now - sum.at()) >= CACHE_MILLIS) {
-            List<JobStatus> keys = new ArrayList<>();
-            int heldHere = 0;
-            for (String key : unsortedKeys()) {
-                find(key).ifPresent(keys::add);
-                heldHere += group != null && group.isHeldHere(key) ? 1 : 0;
-            }
-            sum = new Sum(status(keys, paused, now), summary(keys, heldHere), clock.millis());
-            cached = sum;
-        }
-        return sum;
+    /** With many keys, their part comes from an earlier scan. Must not be called on the thread of the jobs. */
+    public KeyScan.Sum sum() {
+        return scan.get()
+                .sum(
+                        job,
+                        group != null,
+                        environment.records().record(job).paused(),
+                        unlisted(clock.millis()),
+                        listing == null ? null : listing.listedAt());
     }
 
-    private JobStatus status(List<JobStatus> keys, boolean paused, long now) {
-        JobProblem unlisted = unlisted(now);
-        return new JobStatus(
-                job,
-                null,
-                List.of("keyed"),
-                group != null,
-                true,
-                paused,
-                false,
-                List.of(),
-                new JobRecord.Totals(
-                        total(keys, JobRecord.Totals::started),
-                        total(keys, JobRecord.Totals::interrupted),
-                        total(keys, JobRecord.Totals::missed),
-                        total(keys, JobRecord.Totals::skipped)),
-                earliest(keys, JobStatus::nextRun),
-                earliest(keys, JobStatus::runningSince),
-                longest(keys, JobStatus::overdue),
-                longest(keys, JobStatus::running),
-                unlisted != null ? unlisted : worstProblem(keys));
-    }
-
-    private static @Nullable JobProblem worstProblem(List<JobStatus> keys) {
-        JobProblem worst = null;
-        String name = "";
-        for (JobStatus key : keys) {
-            JobProblem problem = key.problem();
-            if (problem != null && (worst == null || WORST_FIRST.compare(problem, worst) < 0)) {
-                worst = problem;
-                name = key.name();
-            }
-        }
-        int others = count(keys, key -> key.problem() != null) - 1;
-        return worst == null
-                ? null
-                : withMessage(
-                        worst,
-                        "key '" + KeyNames.keyOf(name) + "'"
-                                + (others > 0 ? " (" + others + " more with problems)" : "") + ": " + worst.message());
-    }
-
-    private KeySummary summary(List<JobStatus> keys, int heldHere) {
-        JobProblem unlisted = unlisted(clock.millis());
-        return new KeySummary(
-                keys.size(),
-                heldHere,
-                count(keys, key -> key.runningSince() != null),
-                count(keys, key -> key.declared() && key.consecutiveFailures() > 0),
-                count(
-                        keys,
-                        key -> key.problem() != null
-                                && !PAST.contains(key.problem().reason())),
-                count(keys, key -> key.problem() != null && key.problem().reason() == Reason.INVALID_KEY),
-                count(keys, JobStatus::paused),
-                keys.stream()
-                        .flatMap(key -> key.runs().stream())
-                        .filter(run -> run.outcome() == RunRecord.Outcome.SUCCEEDED)
-                        .map(run -> Instant.ofEpochMilli(run.claim().startedAt()))
-                        .max(Comparator.naturalOrder())
-                        .orElse(null),
-                listing == null ? null : listing.listedAt(),
-                unlisted == null ? null : unlisted.message());
-    }
-
-    private static JobProblem withMessage(JobProblem problem, String message) {
-        return new JobProblem(problem.reason(), problem.since(), problem.duration(), message);
-    }
-
-    private static int count(List<JobStatus> keys, Predicate<JobStatus> test) {
-        return (int) keys.stream().filter(test).count();
-    }
-
-    private static long total(List<JobStatus> keys, ToLongFunction<JobRecord.Totals> part) {
-        return keys.stream().map(JobStatus::totals).mapToLong(part).sum();
-    }
-
-    private static @Nullable Instant earliest(List<JobStatus> keys, Function<JobStatus, @Nullable Instant> time) {
-        return keys.stream()
-                .map(time)
-                .filter(Objects::nonNull)
-                .min(Comparator.naturalOrder())
-                .orElse(null);
-    }
-
-    private static Duration longest(List<JobStatus> keys, Function<JobStatus, Duration> duration) {
-        return keys.stream().map(duration).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+    private KeyScan scan() {
+        return new KeyScan(
+                unsortedKeys()
+                        .map(key -> condition(key, environment.records()::outline))
+                        .filter(Objects::nonNull),
+                key -> group != null && group.isHeldHere(key),
+                key -> condition(key, environment.records()::record));
     }
 }
