@@ -69,7 +69,11 @@ final class RecordTable {
     JobRecord outline(String name) {
         Cell cell = byName.get(name);
         Object stored = cell == null ? JobRecord.EMPTY : cell.record;
-        return stored instanceof PackedRecord packed ? packed.unpackWithoutErrors() : (JobRecord) stored;
+        if (!(stored instanceof PackedRecord packed)) {
+            return (JobRecord) stored;
+        }
+        Unpacked cached = cache.get(slot(name));
+        return cached != null && cached.packed().equals(packed) ? cached.record() : packed.unpackWithoutErrors();
     }
 
     /** An empty record is removed. */

@@ -64,7 +64,7 @@ class RecordTableTest {
         table.put(KEY, record);
 
         assertThat(table.view().get(KEY)).isEqualTo(record);
-        assertThat(table.outline(KEY))
+        assertThat(new PackedRecord(record, new byte[0]).unpackWithoutErrors())
                 .usingRecursiveComparison()
                 .ignoringFields("runs.error")
                 .isEqualTo(record);

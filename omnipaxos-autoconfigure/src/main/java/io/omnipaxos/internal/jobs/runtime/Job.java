@@ -115,7 +115,7 @@ public final class Job {
         Active current = active == null ? activate() : active;
         active = current;
         dormant = null;
-        View view = new JobView(this, current.effects());
+        View view = new JobView(this, current.effects(), Job::outline);
         for (Input earlier : heard.getAndSet(List.of())) {
             current.outbox().addAll(current.machine().step(view, earlier));
         }
@@ -230,7 +230,7 @@ public final class Job {
     private synchronized <T> T read(BiFunction<JobMachine, View, T> query) {
         try (Admission.Scope independent = WorkContext.empty().bind()) {
             Active current = active == null ? activate() : active;
-            T result = query.apply(current.machine(), new JobView(this, current.effects()));
+            T result = query.apply(current.machine(), new JobView(this, current.effects(), Job::record));
             if (active == null) {
                 dormant = Objects.requireNonNullElse(current.machine().hibernate(), dormant);
             }
@@ -307,6 +307,11 @@ public final class Job {
 
     void leaveQueues() {
         timers.forEach(TimerBinding::withdraw);
+    }
+
+    /** No decision depends on the errors of earlier runs, which take longest to unpack. */
+    private JobRecord outline() {
+        return scope.view(ticker.environment().records().outline(name));
     }
 
     JobRecord record() {

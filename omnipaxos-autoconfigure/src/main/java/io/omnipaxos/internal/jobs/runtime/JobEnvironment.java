@@ -69,7 +69,7 @@ public record JobEnvironment(
 
     /** Commands carry their token themselves, so they must not take that of the calling thread. */
     public CompletableFuture<Boolean> append(String job, JobCommand command) {
-        JobRecord before = records.record(job);
+        JobRecord before = records.outline(job);
         events.confirm(job);
         boolean isBookkeeping = command instanceof JobCommand.Adopt
                 || command instanceof JobCommand.Advance

@@ -8,6 +8,7 @@ import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.service.job.JobRecord;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +17,13 @@ final class JobView implements View {
 
     private final Job job;
     private final JobEffects effects;
+    private final Function<Job, JobRecord> reader;
     private final JobEnvironment environment;
     private final PauseDetector.Reading reading;
     private @Nullable JobRecord record;
 
-    JobView(Job job, JobEffects effects) {
+    JobView(Job job, JobEffects effects, Function<Job, JobRecord> reader) {
+        this.reader = reader;
         this.job = job;
         this.effects = effects;
         this.environment = job.ticker().environment();
@@ -45,7 +48,7 @@ final class JobView implements View {
     @Override
     public JobRecord record() {
         if (record == null) {
-            record = job.record();
+            record = reader.apply(job);
         }
         return record;
     }
