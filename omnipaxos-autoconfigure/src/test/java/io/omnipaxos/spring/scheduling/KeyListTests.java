@@ -66,6 +66,19 @@ class KeyListTests {
     }
 
     @Test
+    void keysWithTheSameScheduleShareItsParsedForm() {
+        KeyList first = list(JobKey.cron("a", "0 0 2 * * *", "UTC"));
+
+        KeyList next = first.next(
+                JobKey.listed(
+                        List.of(JobKey.cron("b", "0 0 2 * * *", "UTC"), JobKey.cron("c", "0 0 2 * * *", "Asia/Tokyo"))),
+                NOW);
+
+        assertThat(next.valid().get("b")).isSameAs(first.valid().get("a"));
+        assertThat(next.valid().get("c").schedule()).contains("Asia/Tokyo");
+    }
+
+    @Test
     void aRepeatedKeyIsValidOnlyWithOneSchedule() {
         assertThat(list(GOOD, JobKey.cron("good", " 0 0  2 * * * ", "UTC")).valid())
                 .containsOnlyKeys("good");
