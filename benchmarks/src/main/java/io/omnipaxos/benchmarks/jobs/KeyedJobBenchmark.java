@@ -267,8 +267,12 @@ public final class KeyedJobBenchmark {
 
     private void idle(int keys) throws IOException, InterruptedException {
         int nodes = NODES.size();
-        long heap = sum("heap");
-        Thread.sleep(1000);
+        long heap = Long.MAX_VALUE;
+        // The serial collector leaves some garbage in three of four collections.
+        for (int collection = 0; collection < 4; collection++) {
+            heap = Math.min(heap, sum("heap"));
+            Thread.sleep(1000);
+        }
         long statements = sum("statements");
         long unused = sum("cpu");
         Thread.sleep(IDLE_SECONDS * 1000L);
