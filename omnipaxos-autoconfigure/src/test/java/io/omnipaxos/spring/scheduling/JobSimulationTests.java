@@ -339,6 +339,26 @@ class JobSimulationTests {
     }
 
     @Test
+    void aJobWithAnotherLockStillRunsATimeThatWasDeferredBeforeItsNodeStarted() {
+        JobOptions options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, true);
+        first = cluster.node();
+        first.options = options;
+        cluster.elect(first.cron("0 1 0 * * *"));
+        cluster.pass("1s");
+        first.drain();
+        cluster.pass("1m");
+        second = cluster.node();
+        second.options = options;
+        second.cron("0 1 0 * * *");
+        cluster.pass("10s");
+
+        cluster.elect(second);
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00");
+    }
+
+    @Test
     void aJobWithAnotherLockStillRunsTheTimeOfAFailover() {
         start(node -> {
             node.options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, true);

@@ -15,6 +15,21 @@ class KeyDisagreementTests {
     private final KeyedCluster keys = new KeyedCluster(Duration.ofMillis(500));
 
     @Test
+    void timeThatTheHolderDoesNotListIsOverdueAlthoughItStartsOtherKeys() {
+        JobKey frequent = JobKey.cron("frequent", "*/10 * * * * *", UTC);
+        Node behind = keys.node();
+        behind.supplier = () -> List.of(frequent, JobKey.at("a", Instant.parse("2027-02-01T00:00:00Z")));
+        keys.pass("3s");
+        Node ahead = keys.node();
+        ahead.supplier = () -> List.of(frequent, JobKey.at("a", Instant.parse("2027-01-01T00:00:20Z")));
+
+        keys.pass("5m");
+
+        assertThat(keys.times("a")).isEmpty();
+        assertThat(ahead.status("a").problem()).isNotNull();
+    }
+
+    @Test
     void formerScheduleDoesNotStartATimeThatIsRecordedAsSkipped() {
         Node behind = keys.node();
         behind.supplier = () -> List.of(JobKey.cron("a", "*/10 * * * * *", UTC));

@@ -491,6 +491,27 @@ class KeyedJobSimulationTests {
     }
 
     @Test
+    void aBatchThatHasBegunLateContinuesAfterAFailoverAtTheEndOfTheGracePeriod() {
+        keys.options = keys.options.concurrency(1);
+        keys.put(JobKey.at("earlier", at("00:05")));
+        IntStream.range(0, 5).forEach(i -> keys.put(JobKey.cron("k" + i, "10 0 * * * *", UTC)));
+        Node first = keys.node();
+        first.work = key -> {
+            if (key.equals("earlier")) {
+                keys.pass("15s");
+            } else if (keys.started.size() == 2) {
+                keys.pass("53s");
+                first.crash();
+                keys.node();
+            }
+        };
+
+        keys.pass("2m");
+
+        assertThat(keys.started).extracting(Started::key).hasSize(6).doesNotHaveDuplicates();
+    }
+
+    @Test
     void aBurstOfFailuresWritesFewWarningsAndAnEventForEachKey(CapturedOutput output) {
         IntStream.range(0, 100).forEach(i -> keys.put(JobKey.at("k/" + i, at("00:05"))));
         Node node = keys.node();

@@ -177,7 +177,8 @@ public final class CronSchedule implements Schedule {
             if (time <= until) {
                 return pass(record, context.sameReasonUntil(time, until), context.missedBecause(time), context);
             }
-        } else if (time <= Math.min(context.runElsewhereUntil(), situation.gapEnd())) {
+        } else if (time <= Math.min(context.runElsewhereUntil(), situation.gapEnd())
+                && !wasDeferred(time, record, situation)) {
             return pass(record, Math.min(context.runElsewhereUntil(), situation.gapEnd()), Reason.DISABLED, context);
         } else if (time > situation.gapEnd() && !catchesUp && !situation.draining() && times.after(time) <= now) {
             long until = times.latest(time, now) - 1;
@@ -216,7 +217,7 @@ public final class CronSchedule implements Schedule {
     /** Tells the next leader that a time has waited for a drain or for a scheduler thread, which is no gap. */
     private @Nullable Adjustment deferral(
             long time, ScheduleRecord record, Situation situation, PreviousRuns.Latest previous) {
-        long step = Math.max(MIN_DEFERRAL_MILLIS, situation.gracePeriod() / (keyed ? 4 : 10));
+        long step = deferralStep(situation);
         boolean waitedForRun =
                 !previous.running() || (!situation.draining() && previous.holdsBack(time, situation.gapEnd()));
         long busyUntil = Math.max(situation.busyUntil(), waitedForRun ? previous.end() : LONG_AGO);
@@ -224,6 +225,15 @@ public final class CronSchedule implements Schedule {
         return situation.running() || situation.now() - since < step
                 ? null
                 : new Adjustment(record.cursor(), situation.now() + step, null);
+    }
+
+    /** Whether a leader with the job has written a deferral after this time, and so meant to run it. */
+    private boolean wasDeferred(long time, ScheduleRecord record, Situation situation) {
+        return waitingSince(time, record, situation) - time >= deferralStep(situation);
+    }
+
+    private long deferralStep(Situation situation) {
+        return Math.max(MIN_DEFERRAL_MILLIS, situation.gracePeriod() / (keyed ? 4 : 10));
     }
 
     private Adjustment pass(ScheduleRecord record, long until, Reason reason, Context context) {

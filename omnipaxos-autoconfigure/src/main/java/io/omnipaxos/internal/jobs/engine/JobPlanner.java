@@ -210,7 +210,8 @@ final class JobPlanner {
                 () -> sharedTimes(record, schedule.key()),
                 this::undeclaredUntil,
                 pausedUntil(),
-                () -> step.view().lastStartBefore(tenure.gapEnd() - policy.gracePeriod()),
+                // The first start of a batch can follow the time, or its last deferral, by a part of the grace period.
+                () -> step.view().lastStartBefore(tenure.gapEnd() - policy.gracePeriod() / 2),
                 step.view().lastKeyStart(tenure.pid()),
                 policy.lockedElsewhere() ? otherLeaders.unservedUntil() : Schedule.LONG_AGO);
     }

@@ -139,7 +139,7 @@ final class OverdueRule {
             }
         }
         waitingSince = due > now ? Schedule.NEVER : Math.min(waitingSince, Math.max(due, planner.pausedUntil()));
-        if (due > now || (adopted && waitsInBatch(oldest.schedule(), pid, now))) {
+        if (due > now || (adopted && waitsInBatch(oldest.schedule(), record, pid, now))) {
             return null;
         }
         Cause reason;
@@ -164,8 +164,9 @@ final class OverdueRule {
     }
 
     /** A key is on time while its holder keeps starting the keys before it, unless that lasts until its next time. */
-    private boolean waitsInBatch(Schedule schedule, long holder, long now) {
+    private boolean waitsInBatch(Schedule schedule, JobRecord record, long holder, long now) {
         return policy.isKey()
+                && record.schedule(schedule.key()) != null
                 && !writer.isFailing()
                 && runs.abandoned().isEmpty()
                 && Math.abs(now - step.view().lastKeyStart(holder)) < policy.gracePeriod()
