@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 final class KeyHistories {
 
     private static final int FAILURES = 3;
-    private static final int RUNS = FAILURES + 10;
+    static final int RUNS = FAILURES + 10;
     private static final long DAY = Duration.ofDays(1).toMillis();
     private static final int KEYS_IN_FLIGHT = 30;
 

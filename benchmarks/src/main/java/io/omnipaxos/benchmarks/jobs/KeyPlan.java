@@ -12,6 +12,9 @@ import java.util.UUID;
  */
 record KeyPlan(int keys, long second) {
 
+    /** Makes the supplier fail. An empty list would remove the histories that are being written. */
+    static final KeyPlan UNAVAILABLE = new KeyPlan(-1, 0);
+
     static KeyPlan spread(int keys) {
         return new KeyPlan(keys, 0);
     }

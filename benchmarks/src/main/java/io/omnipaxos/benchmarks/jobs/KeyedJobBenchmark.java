@@ -123,6 +123,7 @@ public final class KeyedJobBenchmark {
             int keys = Integer.parseInt(size);
             KeyPlan idle = KeyPlan.idle(keys);
             if (ours) {
+                prepare(KeyPlan.UNAVAILABLE);
                 cluster.ask(1, "age " + keys + " " + idle.second() + " " + aged);
                 aged = keys;
             }
@@ -189,11 +190,15 @@ public final class KeyedJobBenchmark {
         }
     }
 
-    /** Returns when all keys have their schedules, and none has moved for the given time. */
-    private void change(KeyPlan plan, long stableMillis) throws IOException, InterruptedException {
+    private void prepare(KeyPlan plan) throws IOException {
         for (int node : NODES) {
             cluster.ask(node, "prepare " + plan.keys() + " " + plan.second());
         }
+    }
+
+    /** Returns when all keys have their schedules, and none has moved for the given time. */
+    private void change(KeyPlan plan, long stableMillis) throws IOException, InterruptedException {
+        prepare(plan);
         cluster.ask(1, "publish");
         long deadline = now() + TIMEOUT_SECONDS;
         for (long last = -1; now() < deadline; ) {

@@ -20,7 +20,7 @@ final class OmniPaxosKeys implements KeyNode.Keys {
 
     private final ScheduledJobs records;
     private final KeyedJob job;
-    private volatile KeyPlan plan = KeyPlan.idle(0);
+    private volatile KeyPlan plan = KeyPlan.UNAVAILABLE;
 
     /** The keys below this one were seen with the schedule of the plan. */
     private int placed;
@@ -37,6 +37,9 @@ final class OmniPaxosKeys implements KeyNode.Keys {
 
     private List<JobKey> list() {
         KeyPlan current = plan;
+        if (current.equals(KeyPlan.UNAVAILABLE)) {
+            throw new IllegalStateException("The benchmark has no keys at present");
+        }
         return IntStream.range(0, current.keys())
                 .mapToObj(key -> JobKey.cron(KeyPlan.name(key), current.cron(key), ZoneOffset.UTC))
                 .toList();
@@ -60,6 +63,9 @@ final class OmniPaxosKeys implements KeyNode.Keys {
             // The histories are written with token 1.
             if (record.schedule(plan.schedule(placed)) == null || record.turn().token() == 1) {
                 return -1;
+            }
+            if (record.totals().started() < KeyHistories.RUNS) {
+                throw new IllegalStateException("A key has lost its history: " + record);
             }
         }
         long tokens = 0;
