@@ -4,6 +4,7 @@ import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.report.JobCondition;
 import io.omnipaxos.internal.jobs.report.JobFigures;
 import io.omnipaxos.internal.jobs.report.JobState;
 import io.omnipaxos.internal.jobs.report.KeyReport;
@@ -118,6 +119,15 @@ class KeyEdgeCaseTests {
         keys.pass("30s");
         KeyReport report = node.jobs.node().keyedJob(JOB).orElseThrow();
         KeyScan scan = report.sum().keys();
+        assertThat(scan.rows())
+                .hasSize(150)
+                .allSatisfy(row -> assertThat(row)
+                        .isEqualTo(JobCondition.of(
+                                        node.jobs.find(row.name()).orElseThrow(),
+                                        node.jobs.record(row.name()),
+                                        other -> false,
+                                        0)
+                                .row()));
 
         node.jobs.pause(JOB).join();
 

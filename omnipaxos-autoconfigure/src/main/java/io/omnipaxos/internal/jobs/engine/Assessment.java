@@ -3,6 +3,7 @@ package io.omnipaxos.internal.jobs.engine;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.ScheduleRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,18 @@ public record Assessment(
         long next,
         @Nullable Delay delay,
         @Nullable Wait waitingFor) {
+
+    /** Assesses a key from its record alone. Returns null unless it waits for a future time, and all its runs have reported their end. */
+    public static @Nullable Assessment ofIdleKey(long now, JobRecord record, Schedule schedule) {
+        ScheduleRecord known = record.schedule(schedule.key());
+        if (known == null || record.runs().stream().anyMatch(UnfinishedRuns::isUnreported)) {
+            return null;
+        }
+        long next = schedule.expectedTime(record, known);
+        return next > now
+                ? new Assessment(now, record, List.of(schedule.key()), true, record.runs(), next, null, null)
+                : null;
+    }
 
     /** Returns from when the oldest unfinished one of these runs takes unusually long, or {@link Schedule#NEVER}. */
     public static long unusuallyLongFrom(List<RunRecord> runs) {

@@ -33,7 +33,11 @@ public final class JobReporter implements JobObserver {
 
     /** Whether Spring still has a timer for a job, or has lost it with its scheduler. */
     public boolean isScheduled(Job job) {
-        return job.hasTimer() || watch.reported(job) != null;
+        return job.hasTimer() || isDelayed(job);
+    }
+
+    boolean isDelayed(Job job) {
+        return watch.reported(job) != null;
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,7 @@ public final class KeyReport {
     private final @Nullable KeyGroup group;
     private final @Nullable KeyListing listing;
     private final Predicate<JobStatus> runsElsewhere;
+    private final boolean followsTimes;
     private final CachedScan<KeyScan> scan;
 
     /** @param runsElsewhere whether another node lists a key */
@@ -50,6 +50,7 @@ public final class KeyReport {
         this.group = runner == null ? null : runner.group();
         this.listing = runner == null ? null : runner.listing();
         this.runsElsewhere = runsElsewhere;
+        this.followsTimes = runner != null && runner.declaration().recordsTimes();
         this.scan = new CachedScan<>(this::scan, found -> found.rows().size(), environment.thread()::nanos);
     }
 
@@ -72,22 +73,31 @@ public final class KeyReport {
     }
 
     public Optional<JobStatus> find(String key) {
-        return Optional.ofNullable(condition(key, environment.records()::record))
-                .map(JobCondition::status);
+        return Optional.ofNullable(condition(key, false)).map(JobCondition::status);
     }
 
-    /** @param records reads the record of a key that has no job on this node */
-    private @Nullable JobCondition condition(String key, Function<String, JobRecord> records) {
+    /** @param outline whether the runs may lack their errors. An idle key is then assessed without waking its machine */
+    private @Nullable JobCondition condition(String key, boolean outline) {
         KeyList list = list();
         KeyList.Valid valid = list.valid().get(key);
         Job own = group == null ? null : group.job(key);
         if (own != null && valid != null) {
-            Assessment assessment = own.assess();
+            Assessment idle = outline && followsTimes && !reporter.isDelayed(own)
+                    ? Assessment.ofIdleKey(
+                            clock.millis(),
+                            KeyedRecord.view(
+                                    environment.records().outline(own.name()),
+                                    environment.records().record(job)),
+                            valid.spec().schedule())
+                    : null;
+            Assessment assessment = idle == null ? own.assess() : idle;
             return JobCondition.of(
                     reporter.status(own, assessment), assessment.record(), runsElsewhere, assessment.now());
         }
         String name = KeyNames.jobName(job, key);
-        JobRecord stored = records.apply(name);
+        JobRecord stored = outline
+                ? environment.records().outline(name)
+                : environment.records().record(name);
         if (stored.isEmpty() && !list.contains(key) && own == null) {
             return null;
         }
@@ -121,10 +131,8 @@ public final class KeyReport {
 
     private KeyScan scan() {
         return new KeyScan(
-                unsortedKeys()
-                        .map(key -> condition(key, environment.records()::outline))
-                        .filter(Objects::nonNull),
+                unsortedKeys().map(key -> condition(key, true)).filter(Objects::nonNull),
                 key -> group != null && group.isHeldHere(key),
-                key -> condition(key, environment.records()::record));
+                key -> condition(key, false));
     }
 }
