@@ -109,8 +109,8 @@ record Settings(
         }
         Target target = constant(Target.class, values.getOrDefault("target", "external"));
         Job.Selection work = constant(Job.Selection.class, values.getOrDefault("work", "none"));
-        boolean keys =
-                !"false".equals(values.get("keys")) && !values.containsKey("release") && work == Job.Selection.NONE;
+        boolean keys = !"false".equals(values.getOrDefault("keys", String.valueOf(!values.containsKey("release"))))
+                && work == Job.Selection.NONE;
         return new Settings(
                 target,
                 values.get("url"),
@@ -177,7 +177,7 @@ record Settings(
                 + (count == 0 ? "" : " -Dfaults.count=" + count)
                 + (aims.equals(List.of(Aim.values())) ? "" : " -Dfaults.aims=" + names(aims))
                 + (fenced ? "" : " -Dfaults.fenced=false")
-                + (keys || release != null || hasWork() ? "" : " -Dfaults.keys=false")
+                + (keys == (release == null) || hasWork() ? "" : " -Dfaults.keys=" + keys)
                 + (hasWork() ? " -Dfaults.work=" + work : "")
                 + (nodes == DEFAULT_NODES ? "" : " -Dfaults.nodes=" + nodes)
                 + (release == null ? "" : " -Dfaults.release=" + release)

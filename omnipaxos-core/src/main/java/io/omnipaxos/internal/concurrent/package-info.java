@@ -45,6 +45,9 @@
  *   <li>{@code job-<job>}, {@code keys-<job>}: the runs of a keyed job, and its key supplier and the removal of keys.
  *       Both end when idle.
  *   <li>{@code job-events}: listeners for job events, one after the other.
+ *   <li>{@code job-cancel}: cancels the future that a stopped job has returned.
+ *   <li>{@code keep-alive}: the only one that is no daemon. Keeps the JVM of an application with a keyed job running.
+ *   <li>{@code scan-*}: repeats a slow scan of keys, names or locks for the health details, meters and the live view.
  *   <li>{@code lifecycle-*}: starts, supervises and stops leader-only beans and listener containers.
  *   <li>{@code callback-*}: the callbacks of a bean that is created late, until it has caught up.
  *   <li>{@code transaction-watch}, {@code transaction-abort}: check the grants of open fenced transactions, and abort one whose
