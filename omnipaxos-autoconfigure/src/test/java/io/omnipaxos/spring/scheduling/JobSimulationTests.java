@@ -303,6 +303,18 @@ class JobSimulationTests {
     }
 
     @Test
+    void aTimeThatALeaderLacksIsMissedAlthoughOtherJobsRun() {
+        start(node -> node.cron("0 1 0 * * *"));
+        cluster.elect(cluster.node().options("other", false, false).cron(MINUTELY));
+        cluster.pass("10m");
+
+        cluster.elect(second);
+        cluster.pass("5s");
+
+        assertThat(cluster.record().totals()).isEqualTo(new Totals(0, 0, 1, 0));
+    }
+
+    @Test
     void aRenamedJobDoesNotRepeatTheTimeBeforeTheHandover() {
         first = cluster.node().cron(MINUTELY);
         second = cluster.node().options("renamed", false, false).cron(MINUTELY);

@@ -168,7 +168,7 @@ public final class CronSchedule implements Schedule {
             return pass(record, previous.startedAt(), Reason.PREVIOUS_RUN, context);
         }
         if (isExpired(time, record, situation)) {
-            if (times.after(time) > now && time <= context.batchUntil().getAsLong()) {
+            if (keyed && times.after(time) > now && time <= context.batchUntil().getAsLong()) {
                 // It was waiting behind other keys when the gap began.
                 return new Adjustment(record.cursor(), now, null);
             }
