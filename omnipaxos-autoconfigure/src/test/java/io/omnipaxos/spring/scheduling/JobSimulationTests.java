@@ -370,6 +370,30 @@ class JobSimulationTests {
         assertThat(cluster.times()).containsExactly("00:01:00");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void aJobWithAnotherLockCatchesUpOnlyATimeWithoutALeader(boolean rolledBack, int runs) {
+        JobOptions options = new JobOptions(JOB, "", true, false, Duration.ZERO, false, true);
+        first = cluster.node();
+        first.options = options;
+        cluster.elect(first.cron("0 1 0 * * *"));
+        cluster.pass("1s");
+        cluster.crash(first);
+        if (rolledBack) {
+            cluster.elect(cluster.node());
+        }
+        cluster.pass("10m");
+        second = cluster.node();
+        second.options = options;
+        second.cron("0 1 0 * * *");
+        cluster.pass("20s");
+
+        cluster.elect(second);
+        cluster.pass("5s");
+
+        assertThat(cluster.times()).hasSize(runs);
+    }
+
     @Test
     void aJobWithAnotherLockStillRunsTheTimeOfAFailover() {
         start(node -> {

@@ -173,7 +173,9 @@ public final class CronSchedule implements Schedule {
                 return new Adjustment(record.cursor(), now, null);
             }
             long last = times.latest(record.cursor(), Math.min(situation.gapEnd(), now - situation.gracePeriod() - 1));
-            long until = situation.mayCatchUp() ? last - 1 : last;
+            boolean ranElsewhere =
+                    last <= context.runElsewhereUntil() && context.missedBecause(last) == Reason.NOT_DECLARED;
+            long until = situation.mayCatchUp() && !ranElsewhere ? last - 1 : last;
             if (time <= until) {
                 return pass(record, context.sameReasonUntil(time, until), context.missedBecause(time), context);
             }
