@@ -261,6 +261,10 @@ public final class JobMachine {
         if (record.turn().token() != tenure.token() && runs.writeResult()) {
             return;
         }
+        // If a write takes longer than the interval, there is always another time to pass over.
+        if (runs.commandsBeforeResult() > 2L * timers.size() + 1 && runs.writeResult()) {
+            return;
+        }
         boolean writes = writes(record);
         if ((writes && (adoption.adopt(record) || (adoption.owns(record) && planner.adjust(record))))
                 || runs.writeResult()) {

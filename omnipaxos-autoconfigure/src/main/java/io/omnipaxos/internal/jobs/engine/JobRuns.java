@@ -32,7 +32,8 @@ final class JobRuns {
     /** The latest ended runs without a record. */
     private final List<RunRecord> unrecorded = new ArrayList<>();
 
-    private record Finished(ActiveRun run, JobCommand.Finish command) {}
+    /** @param sequence of the writer when the run ended */
+    private record Finished(ActiveRun run, JobCommand.Finish command, long sequence) {}
 
     JobRuns(Step step, JobWriter writer, boolean rerunInterrupted) {
         this.step = step;
@@ -155,7 +156,8 @@ final class JobRuns {
     }
 
     private void finish(ActiveRun run, Outcome outcome, long millis, @Nullable String error) {
-        finished.add(new Finished(run, new JobCommand.Finish(run.id(), outcome, millis, error, rerunInterrupted)));
+        finished.add(new Finished(
+                run, new JobCommand.Finish(run.id(), outcome, millis, error, rerunInterrupted), writer.sequence()));
     }
 
     private void remember(RunRecord run) {
@@ -192,6 +194,11 @@ final class JobRuns {
             // Another leadership has adopted the job, and waits for a result.
             finish(run, Outcome.INTERRUPTED, 0, null);
         }
+    }
+
+    /** How many other commands have gone before the oldest result that is not written yet. */
+    long commandsBeforeResult() {
+        return finished.isEmpty() ? 0 : writer.sequence() - finished.get(0).sequence();
     }
 
     /** Returns whether there was a result to report. */

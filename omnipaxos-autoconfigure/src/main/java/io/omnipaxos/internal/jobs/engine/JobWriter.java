@@ -39,6 +39,10 @@ final class JobWriter {
         return new Turn(token, ++sequence);
     }
 
+    long sequence() {
+        return sequence;
+    }
+
     /** Whether this writer has reached the sequence of a turn. */
     boolean hasIssued(Turn turn) {
         return turn.sequence() <= sequence;

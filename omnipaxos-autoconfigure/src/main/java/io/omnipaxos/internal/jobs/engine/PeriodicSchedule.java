@@ -102,6 +102,9 @@ public record PeriodicSchedule(
         Reason reason = Reason.SCHEDULER_BUSY;
         if (situation.paused()) {
             reason = Reason.PAUSED;
+        } else if (first <= context.pausedUntil()) {
+            reason = Reason.PAUSED;
+            until = Math.min(until, context.pausedUntil());
         } else if (first <= situation.busyUntil() || situation.draining()) {
             reason = Reason.PREVIOUS_RUN;
         } else if (first <= situation.gapEnd()) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,10 @@ public final class JobTicker {
     private final class PolledLeadership {
 
         final Leadership leadership;
-        final Set<Job> members = ConcurrentHashMap.newKeySet();
+
+        /** In the order of their declaration, so that the same events lead to the same steps. */
+        final Set<Job> members = new CopyOnWriteArraySet<>();
+
         private @Nullable State last;
 
         private record State(boolean leads, Optional<Leader> leader, long clusterToken) {}
