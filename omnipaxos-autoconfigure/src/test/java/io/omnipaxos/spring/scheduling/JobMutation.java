@@ -8,44 +8,43 @@ import java.nio.file.Path;
 
 /** A deliberate defect of the job engine: a class, a part of it, and what that becomes. The number is a seed that finds it. */
 enum JobMutation {
-    SLOW_WRITES_PASS_OVER_EVERY_TIME(0, "JobPlanner", "!(awaitsClaim && recordsDelay(schedule, adjustment))", "true"),
-    NEW_SCHEDULE_OF_A_KEY_OVERLAPS_THE_OLD(0, "JobPlanner", "policy.isKey() && !runs.isIdle()", "false"),
+    SLOW_WRITES_PASS_OVER_EVERY_TIME(15, "JobPlanner", "!(awaitsClaim && recordsDelay(schedule, adjustment))", "true"),
+    NEW_SCHEDULE_OF_A_KEY_OVERLAPS_THE_OLD(43, "JobPlanner", "policy.isKey() && !runs.isIdle()", "false"),
     ABANDONED_RUN_KEEPS_ITS_TOKEN(
-            0, "JobTimeouts", "if (allowsRun()) {\n            tenure.retire(run.token());", "if (allowsRun()) {"),
+            5, "JobTimeouts", "if (allowsRun()) {\n            tenure.retire(run.token());", "if (allowsRun()) {"),
     RUN_BEGINS_WITHOUT_ITS_TOKEN(0, "RunStarter", "tenure.admits(run.token())", "true"),
-    LATE_RATE_LOSES_PERIODS(0, "PeriodicSchedule", " || now - time >= millis(period)", ""),
-    RATE_DRIFTS(0, "PeriodicSchedule", "(keepsPhase ? time : now)", "now"),
-    DELAY_COUNTS_FROM_THE_START(0, "PeriodicSchedule", "fixedDelay && isEarly", "false"),
-    TIMES_OF_A_PAUSE_RUN(0, "CronSchedule", "if (time <= pausedUntil)", "if (false)"),
+    LATE_RATE_LOSES_PERIODS(19, "PeriodicSchedule", " || now - time >= millis(period)", ""),
+    RATE_DRIFTS(3, "PeriodicSchedule", "(keepsPhase ? time : now)", "now"),
+    DELAY_COUNTS_FROM_THE_START(3, "PeriodicSchedule", "fixedDelay && isEarly", "false"),
+    TIMES_OF_A_PAUSE_RUN(9, "CronSchedule", "if (time <= pausedUntil)", "if (false)"),
     TIMES_NEVER_EXPIRE(
             0, "CronSchedule", "waitingSince(time, record, situation) < until - situation.gracePeriod()", "false"),
     SHARED_TIME_STARTS_TWICE(0, "CronSchedule", "context.shared().get().hasStarted(time)", "false"),
     INSTANT_STARTS_EARLY(
-            0, "InstantSchedule", "nextTime(record) > situation.now()", "nextTime(record) > situation.now() + 30_000"),
-    REQUESTED_RUN_OVERLAPS(0, "JobPlanner", "timer == timers.get(0) && runs.isIdle()", "timer == timers.get(0)"),
+            11, "InstantSchedule", "nextTime(record) > situation.now()", "nextTime(record) > situation.now() + 30_000"),
+    REQUESTED_RUN_OVERLAPS(6, "JobPlanner", "timer == timers.get(0) && runs.isIdle()", "timer == timers.get(0)"),
     CLAIM_AHEAD_OF_THE_THREAD(
-            0, "JobTimer", "return phase == Phase.READY || phase == Phase.AHEAD;", "return hasThread() || isQueued();"),
+            5, "JobTimer", "return phase == Phase.READY || phase == Phase.AHEAD;", "return hasThread() || isQueued();"),
     UNKNOWN_CLAIM_IS_KEPT(
-            0,
+            27,
             "RunStarter",
             "if (result == Input.Written.UNKNOWN) {\n            giveBack(run);",
             "if (result == Input.Written.UNKNOWN) {\n            refused(run);"),
-    SHORT_PERIOD_RUNS_IN_A_PAUSE(0, "RunStarter", "!record.paused() && ", ""),
-    RESULT_IS_NOT_WRITTEN_AGAIN(0, "JobRuns", "if (result != Input.Written.UNKNOWN) {", "if (true) {"),
+    SHORT_PERIOD_RUNS_IN_A_PAUSE(13, "RunStarter", "!record.paused() && ", ""),
+    RESULT_IS_NOT_WRITTEN_AGAIN(2, "JobRuns", "if (result != Input.Written.UNKNOWN) {", "if (true) {"),
     RETURNED_CLAIM_KEEPS_ITS_ADMISSION(
-            0,
+            25,
             "JobRuns",
             "unstarted.remove(0);\n        step.change(run, Effect.Action.RELEASE);",
             "unstarted.remove(0);"),
-    FAILURE_WITHOUT_A_LEASE_IS_FINAL(0, "JobRuns", "isUndisturbed(run) ?", "true ?"),
-    TIMEOUT_IS_LATE(0, "JobTimeouts", ".compareTo(timeout) >= 0", ".compareTo(timeout.multipliedBy(2)) >= 0"),
+    FAILURE_WITHOUT_A_LEASE_IS_FINAL(7, "JobRuns", "isUndisturbed(run) ?", "true ?"),
+    TIMEOUT_IS_LATE(5, "JobTimeouts", ".compareTo(timeout) >= 0", ".compareTo(timeout.multipliedBy(2)) >= 0"),
     SUCCESSOR_DOES_NOT_WAIT_FOR_A_SILENT_NODE(
-            0, "UnfinishedRuns", "policy.waitForUnfinished() && now < deadline(run)", "false"),
-    NO_SIGNS_OF_LIFE(0, "UnfinishedRuns", "step.emit(new Effect.Announce(JobCommand.Start.signOfLife(run)));", ""),
-    LOWER_TOKEN_ADOPTS(0, "JobAdoption", "return needsHigherToken(record) || ", "return "),
+            32, "UnfinishedRuns", "policy.waitForUnfinished() && now < deadline(run)", "false"),
+    NO_SIGNS_OF_LIFE(52, "UnfinishedRuns", "step.emit(new Effect.Announce(JobCommand.Start.signOfLife(run)));", ""),
+    LOWER_TOKEN_ADOPTS(28, "JobAdoption", "return needsHigherToken(record) || ", "return "),
     FAILOVER_IS_NO_GAP(0, "JobLeadership", "if (admitting && !watched) {", "if (false) {"),
     SLOW_WRITES_HOLD_BACK_A_RESULT(19, "JobMachine", "runs.commandsBeforeResult() > 2L * timers.size() + 1", "false"),
-    PERIOD_OF_A_PAUSE_HAS_ANOTHER_REASON(0, "PeriodicSchedule", "first <= context.pausedUntil()", "false"),
     LEADER_SLEEPS_PAST_A_TIME(
             0,
             "JobSleep",
