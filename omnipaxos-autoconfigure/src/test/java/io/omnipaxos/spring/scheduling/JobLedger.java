@@ -423,7 +423,10 @@ final class JobLedger {
                 "a time starts after the grace period",
                 claim);
         time.check(
-                !lockedElsewhere || due >= node.bornAt || claim.trigger() == Trigger.CATCH_UP,
+                !lockedElsewhere
+                        || due >= node.bornAt
+                        || before.schedule(claim.schedule()).deferredUntil() > due
+                        || claim.trigger() == Trigger.CATCH_UP,
                 "a time starts that another lock may have run",
                 claim);
         if (!overlaps && !world.isSlow() && !changes.since(due - GRACE)) {
