@@ -522,6 +522,7 @@ final class JobLedger {
         }
         if (cadences.size() == 1 && !changes.since(LONG_AGO)) {
             if (catchesUp
+                    && !lockedElsewhere
                     && cadence.isCron()
                     && times.reason().isMissed()
                     && catchUpAt < adoptedAt
