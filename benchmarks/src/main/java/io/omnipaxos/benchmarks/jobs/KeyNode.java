@@ -102,6 +102,12 @@ final class KeyNode {
                 case "describe" -> {
                     return keys.describe(Integer.parseInt(words[1]));
                 }
+                case "summary" -> {
+                    return String.valueOf(context.getBean(ScheduledJobs.class)
+                            .keySummary("export")
+                            .orElseThrow()
+                            .heldHere());
+                }
                 case "lost" -> {
                     return String.valueOf(
                             context.getBean(Coordinator.class).status().sessionsLost());

@@ -140,6 +140,9 @@ public final class KeyedJobBenchmark {
                 burst(keys, "at once");
             }
             if (PARTS.contains("idle")) {
+                if (ours) {
+                    summarize(keys);
+                }
                 idle(keys);
             }
             if (PARTS.contains("spread")) {
@@ -153,6 +156,18 @@ public final class KeyedJobBenchmark {
             print(aged, "sessions", "%d lost", sessionsLost);
         }
         return correct && sessionsLost == 0;
+    }
+
+    /** Health checks and meters do the same, and what they keep counts towards the heap. */
+    private void summarize(int keys) throws IOException {
+        long began = System.nanoTime();
+        long held = sum("summary");
+        print(
+                keys,
+                "summary",
+                "%d held, %.1f s for each process",
+                held,
+                (System.nanoTime() - began) / 1e9 / NODES.size());
     }
 
     private void rollingUpdate(KeyPlan plan) throws IOException, InterruptedException {
