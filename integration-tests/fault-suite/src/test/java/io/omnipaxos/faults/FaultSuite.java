@@ -64,7 +64,7 @@ public final class FaultSuite {
     }
 
     private void configure(Cluster cluster, Recorder recorder) {
-        if (settings.release() == null && !settings.hasWork()) {
+        if (settings.keys() || (settings.release() == null && !settings.hasWork())) {
             cluster.addJobs();
         }
         if (settings.hasWork()) {

@@ -14,7 +14,7 @@
  *   <li>{@code keys=false}: leaves out the keyed jobs, {@code @RunOnce} and {@code failed-update}.
  *   <li>{@code release}: a directory with the jars that the nodes start with, such as
  *       {@code ../../omnipaxos-autoconfigure/src/released/0.3.0}. Such a run has no aimed faults, forced releases,
- *       or hung jobs, and only the cron jobs. From release 0.4.0, {@code keys=true} adds the keyed jobs.
+ *       or hung jobs, and only the cron jobs. From release 0.4.0, {@code keys=true} adds the other jobs and the keys.
  *   <li>{@code virtual-threads=true}: sets {@code spring.threads.virtual.enabled} on the nodes. Before Java 21, they
  *       get the same scheduler with platform threads.
  *   <li>{@code java-home}: the JDK of the nodes.
