@@ -143,6 +143,43 @@ class KeyEdgeCaseTests {
     }
 
     @Test
+    void keysStopCatchingUpWhenTheGapIsLongOver() {
+        keys.options = keys.options.concurrency(1);
+        IntStream.range(0, 10).forEach(i -> keys.put(JobKey.cron("k" + i, "*/10 * * * * *", UTC)));
+        Node node = keys.node();
+        keys.pass("5s");
+        node.freeze();
+        keys.pass("20s");
+        node.work = key -> keys.pass(keys.cluster.now.isBefore(at("05:00")) ? "1s" : "0s");
+        node.resume();
+
+        keys.pass("6m");
+
+        // The one thread is just enough, so a backlog would never shrink.
+        assertThat(keys.started)
+                .filteredOn(run -> run.at().isAfter(at("03:00")))
+                .isNotEmpty()
+                .allMatch(run -> run.at().isBefore(run.scheduled().plusSeconds(11)));
+    }
+
+    @Test
+    void theFirstPeriodOfAKeyThatWaitsForAThreadIsSkippedAndNotMissed() {
+        keys.options = keys.options.concurrency(1);
+        keys.put(JobKey.at("long", at("00:01")));
+        Node node = keys.node();
+        node.work = key -> {
+            node.work = other -> {};
+            keys.put(JobKey.fixedRate("new", Duration.ofSeconds(10)));
+            keys.pass("30s");
+        };
+
+        keys.pass("40s");
+
+        assertThat(keys.record("new").totals().skipped()).isPositive();
+        assertThat(keys.record("new").totals().missed()).isZero();
+    }
+
+    @Test
     void aStalledLogGetsNoFurtherClaims() {
         keys.options = keys.options.concurrency(3);
         IntStream.range(0, 200).forEach(i -> keys.put(JobKey.at("k" + i, at("00:05"))));

@@ -3,6 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.guard.CallObserver;
@@ -229,6 +231,21 @@ class RunSimulationTests {
 
         assertThat(output.getAll().lines())
                 .anyMatch(line -> line.contains("did not succeed") && line.contains("no stock"));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aRunThatReportsItsOwnInterruptionIsNotBlamedOnTheLeadership(CapturedOutput output) {
+        node.cron(MINUTELY).work =
+                () -> WorkContext.current().values(RunProgress.class).get(0).toldToStop();
+        cluster.elect(node);
+
+        cluster.pass("35s");
+
+        assertThat(outcomes()).containsExactly(Outcome.INTERRUPTED);
+        assertThat(output)
+                .contains("was interrupted", "its work may be incomplete")
+                .doesNotContain("lost its leadership");
     }
 
     @Test

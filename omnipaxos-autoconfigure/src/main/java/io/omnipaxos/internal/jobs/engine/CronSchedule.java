@@ -160,6 +160,8 @@ public final class CronSchedule implements Schedule {
         PreviousRuns.Latest previous = situation.runs().latest(times, context.job(), now);
         boolean catchesUp = !previous.slow()
                 && now - time <= situation.gracePeriod()
+                // Keys that share too few threads would never be on time again, and would keep the others waiting.
+                && (!keyed || now - situation.gapEnd() <= situation.gracePeriod())
                 && (overlaps || previous.hasDelayed(time, situation.gapEnd()));
         if (time <= situation.busyUntil() && situation.skipsWhileBusy() && !catchesUp) {
             return pass(record, situation.busyUntil(), Reason.PREVIOUS_RUN, context);

@@ -107,13 +107,18 @@ public record PeriodicSchedule(
             until = Math.min(until, context.pausedUntil());
         } else if (first <= situation.busyUntil() || situation.draining()) {
             reason = Reason.PREVIOUS_RUN;
-        } else if (first <= situation.gapEnd()) {
+        } else if (first <= situation.gapEnd() && !waitsForFirstThread(first, situation, context)) {
             reason = context.missedBecause(first);
             until = context.sameReasonUntil(first, until);
         }
         long count = (until - first) / millis(period) + 1;
         long last = first + (count - 1) * millis(period);
         return new Adjustment(last + millis(period), situation.now(), new PassedTimes(first, last, count, reason));
+    }
+
+    /** A new key is due as soon as it is listed, which is just before it has a holder. */
+    private boolean waitsForFirstThread(long first, Situation situation, Context context) {
+        return keyed && context.job().runs().isEmpty() && first + millis(period) > situation.gapEnd();
     }
 
     /** A fixed rate keeps its phase unless the run is overdue, in which case the runs that it replaces are not made up. */

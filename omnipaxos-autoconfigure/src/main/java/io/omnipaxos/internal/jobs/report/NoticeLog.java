@@ -42,7 +42,7 @@ final class NoticeLog {
                 ended(job, ended);
             }
         } else if (notice instanceof Notice.RunInterrupted interrupted) {
-            interrupted(job, interrupted.claim());
+            interrupted(job, interrupted.claim(), "lost its leadership before it reported a result");
         } else if (notice instanceof Notice.TimesPassed passed) {
             passed(job, passed.times(), passed.cron());
         } else if (notice instanceof Notice.CursorCorrected corrected) {
@@ -133,7 +133,7 @@ final class NoticeLog {
             case SKIPPED -> count(job, Event.SKIPPED, 1);
             case INTERRUPTED -> {
                 if (!ended.alreadyRecorded()) {
-                    interrupted(job, run.claim());
+                    interrupted(job, run.claim(), "reports that its work may be incomplete");
                 }
             }
             case RUNNING -> throw new IllegalArgumentException("The run has not ended");
@@ -167,17 +167,18 @@ final class NoticeLog {
         }
     }
 
-    private void interrupted(Job job, Claim claim) {
+    private void interrupted(Job job, Claim claim, String cause) {
         count(job, Event.INTERRUPTED, 1);
         job.scope()
                 .log()
                 .warn(
-                        "The run of the job {} for {} was interrupted: node {} lost its leadership before it reported a result",
+                        "The run of the job {} for {} was interrupted: node {} {}",
                         job.name(),
                         time(claim),
                         claim.host() == null
                                 ? environment.directory().label(claim.node())
-                                : NodeDirectory.label(claim.node(), claim.host()));
+                                : NodeDirectory.label(claim.node(), claim.host()),
+                        cause);
         RunRecord ended = RunRecord.running(new Turn(0, 0), claim).ended(Outcome.INTERRUPTED, -1, null, true);
         if (job.policy().rerunInterrupted() && !ended.rerunPending()) {
             job.scope()
