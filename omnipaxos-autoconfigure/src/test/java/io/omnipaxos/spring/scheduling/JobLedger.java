@@ -38,6 +38,9 @@ final class JobLedger {
     final List<JobEvent> events = new ArrayList<>();
     final Periods pauses;
 
+    /** An operator has asked for a run that is not claimed yet. */
+    final Periods requests;
+
     /** A healthy leader has the job, and none of its runs is in progress. */
     final Periods attended;
 
@@ -55,6 +58,7 @@ final class JobLedger {
     boolean waits;
     boolean lockedElsewhere;
     boolean overlaps;
+    boolean asynchronous;
     boolean restarts;
     boolean hangs;
     boolean mayBeLacking;
@@ -99,6 +103,7 @@ final class JobLedger {
         this.name = name;
         runs = new RunChecks(world, this);
         pauses = new Periods(time);
+        requests = new Periods(time);
         attended = new Periods(time);
         changes = new Periods(time);
         world.jobs.put(name, this);
@@ -180,6 +185,11 @@ final class JobLedger {
         }
         runs.occupied.set(!runs.atWork().isEmpty() || !open().isEmpty());
         before = record();
+        requests.set(isRequested(before));
+    }
+
+    static boolean isRequested(JobRecord record) {
+        return record.runRequested() || !record.requestedReruns().isEmpty();
     }
 
     String leadership(WorldNode node) {
@@ -578,6 +588,7 @@ final class JobLedger {
             case SCHEDULER_BUSY ->
                 time.now - due >= cadence.millis()
                         && !unled(due - 300, due + 300)
+                        && !node.frozen.covers(due - 300, due + 4500)
                         && (delayed || runs.occupied.lastedSince(before));
         };
     }

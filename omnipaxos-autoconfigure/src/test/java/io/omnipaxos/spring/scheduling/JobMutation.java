@@ -44,12 +44,17 @@ enum JobMutation {
     NO_SIGNS_OF_LIFE(52, "UnfinishedRuns", "step.emit(new Effect.Announce(JobCommand.Start.signOfLife(run)));", ""),
     LOWER_TOKEN_ADOPTS(28, "JobAdoption", "return needsHigherToken(record) || ", "return "),
     FAILOVER_IS_NO_GAP(0, "JobLeadership", "if (admitting && !watched) {", "if (false) {"),
-    SLOW_WRITES_HOLD_BACK_A_RESULT(19, "JobMachine", "runs.commandsBeforeResult() > 2L * timers.size() + 1", "false"),
+    SLOW_WRITES_HOLD_BACK_A_RESULT(351, "JobMachine", "runs.commandsBeforeResult() > 2L * timers.size() + 1", "false"),
     LEADER_SLEEPS_PAST_A_TIME(
             0,
             "JobSleep",
             "due > tenure.now() ? Math.min(due, latest)",
             "due > tenure.now() ? Math.min(due + 3000, latest)"),
+    HANDOVER_WAITS_FOR_A_QUEUED_CALL(61, "JobRuns", "step.change(run, Effect.Action.WITHDRAW_QUEUED);", ""),
+    SHORT_PERIOD_GOES_BEFORE_A_REQUEST(44, "RunStarter", "!yields && ", ""),
+    DORMANT_KEY_FORGETS_ITS_SEQUENCE(3, "JobWriter", "past.sequence = sequence;", ""),
+    PAUSE_OF_THE_PROCESS_IS_NO_GAP(54, "JobLeadership", "gapEnd = clockGap.end();", ""),
+    CANCELLATION_DOES_NOT_END_A_WAIT(104, "UnfinishedRuns", "|| run.cancelRequested()", ""),
     OVERDUE_WITHOUT_A_LEADER_IS_SILENT(
             0,
             "OverdueRule",

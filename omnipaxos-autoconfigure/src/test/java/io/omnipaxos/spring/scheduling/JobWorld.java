@@ -59,6 +59,9 @@ final class JobWorld {
     int threads;
     boolean wrongClocks;
 
+    /** A lease outlasts every pause of its process. */
+    boolean longLeases;
+
     private final StateMachine machine = records.start();
     private WorldNode author;
     private JobLedger subject;
@@ -137,7 +140,8 @@ final class JobWorld {
             return;
         }
         for (WorldLease lease : List.copyOf(holders.values())) {
-            if (lease.node.silence.hasLasted(3000) || !lease.wanted) {
+            boolean expired = lease.node.silence.hasLasted(3000) && !(longLeases && lease.node.frozen.isOn());
+            if (expired || !lease.wanted) {
                 assign(lease.name, null);
             }
         }

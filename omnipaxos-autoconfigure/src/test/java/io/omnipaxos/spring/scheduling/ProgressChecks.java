@@ -63,9 +63,7 @@ final class ProgressChecks {
         }
         List<Cadence> cadences = holder == null || job.isKey() ? job.cadences : holder.node.declared.get(job.name);
         long due = due(record, cadences);
-        requested.set(record.runRequested()
-                || !record.requestedReruns().isEmpty()
-                || (record.pendingRerun() != null && !record.paused()));
+        requested.set(job.requests.isOn() || (record.pendingRerun() != null && !record.paused()));
         // A successor waits for five seconds for signs of life, and a leadership that takes over needs a higher token.
         boolean settled = served.hasLasted(7000 + 2 * world.reaction());
         free.set(settled && !holder.node.scheduler.full.isOn() && !isHeldBack(holder.node));

@@ -44,6 +44,10 @@ final class RandomJobScenario {
     /** So many keys are due at once that they are claimed ahead of their threads. */
     private final boolean burst;
 
+    /** A successor waits for a silent node for much longer than a failover takes. */
+    private final boolean patient;
+
+    private final boolean asynchronous;
     private final boolean named;
     private final Change change;
     private final Cadence otherCadence;
@@ -55,12 +59,15 @@ final class RandomJobScenario {
         world = new JobWorld(time);
         keyed = seed % 4 == 3;
         burst = seed % 40 == 7;
+        patient = seed % 20 == 4;
+        asynchronous = seed % 20 == 1;
         named = time.oneIn(3);
         change = keyed || time.oneIn(2) ? Change.NONE : Change.values()[1 + time.random.nextInt(4)];
         otherCadence = cron(4, 6, 20);
         world.latency = !burst && time.oneIn(keyed ? 3 : 6) ? time.oneOf(300, 1200, 2500) : time.oneOf(1, 5, 30);
         world.threads = (int) time.oneOf(1, 1, 2, 4);
         world.wrongClocks = time.oneIn(8);
+        world.longLeases = seed % 20 == 14;
     }
 
     /**
@@ -144,6 +151,15 @@ final class RandomJobScenario {
         if (change != Change.NONE) {
             steps.addAll(List.of(this::restart, this::handOver));
         }
+        if (world.longLeases) {
+            steps.addAll(Collections.nCopies(steps.size() / 2, this::freezeAndThaw));
+        }
+        if (patient) {
+            steps.add(this::crashAndCancel);
+        }
+        if (asynchronous) {
+            steps.add(this::queueNextCall);
+        }
         if (keyed) {
             if (time.oneIn(2)) {
                 steps.addAll(List.of(this::changeKey, this::changeKey));
@@ -207,10 +223,10 @@ final class RandomJobScenario {
     // The jobs
 
     private void drawJobs() {
-        long timeout = time.oneOf(0, 0, 3000, 15_000);
+        long timeout = patient ? 40_000 : time.oneOf(0, 0, 3000, 15_000);
         boolean catchesUp = time.oneIn(3);
         boolean reruns = time.oneIn(3);
-        boolean waits = timeout > 0 && time.oneIn(2);
+        boolean waits = patient || (timeout > 0 && time.oneIn(2));
         long[][] profiles = {
             {0, 20},
             {0, 20, 300},
@@ -226,6 +242,7 @@ final class RandomJobScenario {
             job.durations = () -> healed ? 20 : time.oneOf(durations);
             job.cadences = keyed ? List.of(burst ? cron(30) : keyCadence()) : cadences();
             job.timeout = timeout;
+            job.asynchronous = asynchronous;
             job.catchesUp = catchesUp;
             job.reruns = reruns;
             job.waits = waits && (keyed || !job.cadences.get(0).isShort());
@@ -405,6 +422,12 @@ final class RandomJobScenario {
         replace(victim());
     }
 
+    private void crashAndCancel() {
+        crash();
+        time.pass(time.oneOf(500, 8000));
+        cancel();
+    }
+
     private void restartAll() {
         vacate();
         List.copyOf(world.nodes).forEach(this::replace);
@@ -423,10 +446,20 @@ final class RandomJobScenario {
     }
 
     private void freeze() {
-        WorldNode node = victim();
-        long millis = time.oneOf(1000, 2500, 8000, 45_000);
+        freeze(victim(), time.oneOf(1000, 2500, 8000, 45_000));
+    }
+
+    private void freeze(WorldNode node, long millis) {
         logFault(millis, "freeze " + node);
         node.freeze(millis);
+    }
+
+    /** No other fault begins during the pause, so a leader with a long lease continues after it. */
+    private void freezeAndThaw() {
+        WorldNode node = victim();
+        long millis = time.oneOf(8000, 25_000, 45_000);
+        freeze(node, millis);
+        time.pass(millis);
     }
 
     private void cutOff() {
@@ -500,6 +533,10 @@ final class RandomJobScenario {
         }
     }
 
+    private void queueNextCall() {
+        anyJob().runs.queuesNextCall = true;
+    }
+
     private void operate(String what, BiFunction<ScheduledJobs, JobLedger, CompletableFuture<Void>> operation) {
         JobLedger job = anyJob();
         WorldNode node = victim();
@@ -545,6 +582,7 @@ final class RandomJobScenario {
     private void heal() {
         healed = true;
         time.note("healing");
+        jobs.forEach(job -> job.runs.queuesNextCall = false);
         for (int seconds = 0;
                 seconds < 200
                         && (world.faults.isOn()

@@ -24,6 +24,9 @@ final class RunChecks {
     /** A call that takes more than a moment is at work. */
     final Periods slow;
 
+    /** The next call stays in the queue of its executor, and its leader hands over. */
+    boolean queuesNextCall;
+
     private final JobWorld world;
     private final Timeline time;
     private final JobLedger job;
@@ -88,7 +91,26 @@ final class RunChecks {
         slow = new Periods(time);
     }
 
-    void call(WorldLease lease) {
+    /** The executor of an asynchronous job either keeps a call in its queue, or makes it on the calling thread. */
+    void submit(WorldLease lease) {
+        CallObserver observer = CallObserver.CURRENT.get();
+        if (!job.asynchronous) {
+            call(lease);
+        } else if (queuesNextCall) {
+            queuesNextCall = false;
+            time.note("FAULT", lease.node, "hands over with a queued call of", job.name);
+            world.faults.holdFor(1000);
+            lease.node.after(0, lease::resign);
+        } else if (observer.admit()) {
+            try {
+                call(lease);
+            } finally {
+                observer.completed(null);
+            }
+        }
+    }
+
+    private void call(WorldLease lease) {
         WorldNode node = lease.node;
         long scheduled = ScheduledRun.current().orElseThrow().scheduledTime().toEpochMilli();
         Call call = new Call();
@@ -136,6 +158,13 @@ final class RunChecks {
         time.check(
                 call.claimed != null || !node.jobs.record(job.name).paused() || !job.pauses.hasLasted(20),
                 "a call in a pause",
+                call);
+        time.check(
+                call.claimed != null
+                        || !JobLedger.isRequested(node.jobs.record(job.name))
+                        || !job.requests.hasLasted(20)
+                        || node.frozen.since(time.now),
+                "a call goes before a requested run",
                 call);
         List<Call> atWork = atWork();
         atWork.forEach(other -> checkOverlap(call, other));
@@ -311,6 +340,14 @@ final class RunChecks {
                     call,
                     finish);
         }
+    }
+
+    /** Whether the job has a reason to end a token: a run that it has stopped, or nodes that disagree on the job. */
+    boolean mayRenew(WorldLease lease) {
+        return (job.changes.since(LONG_AGO) && !job.isKey())
+                || calls.stream()
+                        .anyMatch(
+                                call -> call.lease == lease && call.stopped != NEVER && call.ended >= lease.changedAt);
     }
 
     /** A handover ends, because all work has ended or because it has timed out. */

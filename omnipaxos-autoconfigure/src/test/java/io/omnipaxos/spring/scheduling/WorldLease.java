@@ -111,6 +111,12 @@ final class WorldLease implements Leadership, TokenRenewal {
 
     @Override
     public CompletableFuture<Boolean> renew(long token) {
+        // A renewal drains all work of the leadership, and so would excuse the delays that it causes.
+        world.time.check(
+                !admits(token) || world.jobs.values().stream().anyMatch(job -> job.runs.mayRenew(this)),
+                "a token is renewed without a reason",
+                node,
+                name);
         return token == assigned ? handOver(true) : CompletableFuture.completedFuture(false);
     }
 

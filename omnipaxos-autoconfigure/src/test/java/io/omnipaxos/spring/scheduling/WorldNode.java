@@ -176,7 +176,11 @@ final class WorldNode implements JobThread, ServiceLog {
         for (Cadence cadence : cadences) {
             boolean overlaps = job.overlaps && cadence.kind() != Cadence.Kind.DELAY;
             TimerSpec spec = new TimerSpec(
-                    cadence.schedule(overlaps, job.initialDelay), false, overlaps, job.restarts, ZoneOffset.UTC);
+                    cadence.schedule(overlaps, job.initialDelay),
+                    job.asynchronous,
+                    overlaps,
+                    job.restarts,
+                    ZoneOffset.UTC);
             TimerBinding timer = jobs.node().add(options, new JobTask(spec, work(job, leadership), scheduler), clock);
             timers.add(timer);
             if (cadence.isShort()) {
@@ -231,8 +235,8 @@ final class WorldNode implements JobThread, ServiceLog {
     }
 
     private JobWork work(JobLedger job, String leadership) {
-        Runnable method = () -> job.runs.call(leases.get(leadership));
-        return JobWork.of(ReflectionUtils.findMethod(Runnable.class, "run"), method, false);
+        Runnable method = () -> job.runs.submit(leases.get(leadership));
+        return JobWork.of(ReflectionUtils.findMethod(Runnable.class, "run"), method, job.asynchronous);
     }
 
     void cancelTimers() {
