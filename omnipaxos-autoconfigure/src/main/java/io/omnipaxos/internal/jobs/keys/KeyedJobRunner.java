@@ -98,11 +98,12 @@ public final class KeyedJobRunner {
         if (record.tick(now)) {
             CompletableFuture<Void> unused = listing.request();
         }
+        // Before the next listing, which discards the removals that have not begun.
+        removal.tick();
         listing.tick(now);
         group.tick(now);
         record.setCandidate(
                 listing.listedAt() != null && (listing.failure() == null || declaration.isFresh(group.list(), now)));
-        removal.tick();
     }
 
     private @Nullable String apply(List<ListedKey> keys, long began) {
