@@ -588,7 +588,8 @@ class JobTimingTests {
             SimulatedNode last = withBoth(cluster.node().clock(Duration.ofSeconds(4)));
             cluster.elect(last);
             last.jobs.resume(JOB).join();
-            cluster.pass("5s");
+            // Long enough to work off the times of a whole grace period.
+            cluster.pass(cluster.gracePeriod);
             remember();
 
             List<Long> times = LongStream.rangeClosed(begin + 1, cluster.now.getEpochSecond() + 4)
