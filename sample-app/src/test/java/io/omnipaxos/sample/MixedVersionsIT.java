@@ -30,7 +30,7 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * A cluster that a release created is updated node by node and rolled back, while clients write through every node. No
- * acknowledged write is lost. With the previous release, each node leads once in each mixture of versions. With an earlier one,
+ * acknowledged write is lost. With a recent release, each node leads once in each mixture of versions. With an earlier one,
  * each version leads once in the majority and once in the minority.
  */
 @Tag("long")
@@ -44,7 +44,8 @@ class MixedVersionsIT {
 
     private static final int READERS = 16;
 
-    private static final String PREVIOUS_RELEASE = "0.4.0";
+    private static final String PREVIOUS_RELEASE = "0.5.0";
+    private static final List<String> RECENT_RELEASES = List.of("0.4.0", PREVIOUS_RELEASE);
 
     @RegisterExtension
     final SampleCluster cluster = new SampleCluster(3);
@@ -59,6 +60,11 @@ class MixedVersionsIT {
     @Test
     void theThirdReleaseIsUpdatedAndRolledBack() throws IOException {
         updateAndRollBack("0.3.0");
+    }
+
+    @Test
+    void theFourthReleaseIsUpdatedAndRolledBack() throws IOException {
+        updateAndRollBack("0.4.0");
     }
 
     @Test
@@ -149,7 +155,7 @@ class MixedVersionsIT {
         try (LeaderClaims claims = LeaderClaims.sparse(cluster.nodes());
                 ContinuousWrites writes = new ContinuousWrites(cluster.nodes())) {
             LongFunction<List<SampleNode>> leaders =
-                    pid -> version.equals(PREVIOUS_RELEASE) ? cluster.nodes() : List.of(cluster.node(pid));
+                    pid -> RECENT_RELEASES.contains(version) ? cluster.nodes() : List.of(cluster.node(pid));
             useEverything("at first", leaders.apply(1));
             exchange(1, present, this::terminate, leaders.apply(1));
             exchange(2, present, this::killAndLoseItsDisk, leaders.apply(2));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -17,6 +18,9 @@ final class DatabaseRows {
 
     static final List<String> LOG_TABLES =
             List.of("omnipaxos_cluster", "omnipaxos_session", "omnipaxos_snapshot", "omnipaxos_log");
+
+    static final List<String> LOG_AND_LOCK_TABLES =
+            Stream.concat(LOG_TABLES.stream(), Stream.of("omnipaxos_lock")).toList();
 
     private DatabaseRows() {}
 

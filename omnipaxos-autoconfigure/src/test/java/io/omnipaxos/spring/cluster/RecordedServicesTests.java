@@ -10,6 +10,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -31,7 +32,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * new release.
  */
 @ParameterizedClass
-@ValueSource(strings = {"0.3.0", "0.4.0"})
+@ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0"})
 class RecordedServicesTests {
 
     private static final String IN_MEMORY = "omnipaxos.storage.type=memory";
@@ -100,11 +101,29 @@ class RecordedServicesTests {
                 Files.readString(expected.resolve(source + "-index.txt")).strip());
 
         assertThat(application.state()).isEqualTo(Files.readAllLines(expected.resolve(source + "-state.txt")));
-        assertThat(application.takeOver())
+        Map<String, Long> tokens = application.takeOver();
+        assertThat(tokens)
                 .allSatisfy((fence, token) -> assertThat(token).as(fence).isGreaterThan(lastIndex));
+        if (hasLockTable(release)) {
+            assertThat(Files.readAllLines(expected.resolve(source + "-tokens.txt")))
+                    .isNotEmpty()
+                    .map(line -> line.split("="))
+                    .allSatisfy(lock -> assertThat(tokens.get(lock[0])).isGreaterThan(Long.parseLong(lock[1])));
+        }
         assertThat(application.node().featureLevel())
                 .as("a rollback stays possible")
-                .isEqualTo(release.equals("0.3.0") ? 2 : 3);
+                .isEqualTo(recordedLevel(source));
+    }
+
+    private int recordedLevel(String source) {
+        if (release.equals("0.3.0")) {
+            return 2;
+        }
+        return hasLockTable(release) && source.equals("database") ? 4 : 3;
+    }
+
+    private static boolean hasLockTable(String release) {
+        return !List.of("0.3.0", "0.4.0").contains(release);
     }
 
     private String restoreFrom(String source) {
@@ -114,8 +133,12 @@ class RecordedServicesTests {
     static ByteArrayResource releasedSchema(String release, String folder) throws IOException {
         Path jar = Path.of("src", "released", release, "omnipaxos-autoconfigure-" + release + ".jar");
         try (FileSystem content = FileSystems.newFileSystem(jar)) {
-            return new ByteArrayResource(
-                    Files.readAllBytes(content.getPath("io/omnipaxos/spring", folder, "schema-h2.sql")));
+            Path scripts = content.getPath("io/omnipaxos/spring", folder);
+            String schema = Files.readString(scripts.resolve("schema-h2.sql"));
+            if (folder.equals("database") && hasLockTable(release)) {
+                schema += Files.readString(scripts.resolve("schema-lock-h2.sql"));
+            }
+            return new ByteArrayResource(schema.getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -143,7 +166,8 @@ class RecordedServicesTests {
                                 > 1);
                 recordState(leader, target, "database");
                 Files.write(
-                        newFile(target, "database-1/rows.sql"), DatabaseRows.export(database, DatabaseRows.LOG_TABLES));
+                        newFile(target, "database-1/rows.sql"),
+                        DatabaseRows.export(database, DatabaseRows.LOG_AND_LOCK_TABLES));
                 recordBackup(leader, target, "database");
             }
         }
@@ -165,6 +189,10 @@ class RecordedServicesTests {
     private static void recordState(ServicesApplication application, Path target, String mode) throws IOException {
         Files.write(newFile(target, "services/" + mode + "-state.txt"), application.state());
         Files.writeString(newFile(target, "services/" + mode + "-index.txt"), application.lastIndex() + "\n");
+        List<String> tokens = application.lockTokens().entrySet().stream()
+                .map(Object::toString)
+                .toList();
+        Files.write(newFile(target, "services/" + mode + "-tokens.txt"), tokens);
     }
 
     /** Must come last, because a backup may take a snapshot, which would cover the later log entries. */

@@ -36,7 +36,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * release.
  */
 @ParameterizedClass
-@ValueSource(strings = "0.4.0")
+@ValueSource(strings = {"0.4.0", "0.5.0"})
 class RecordedWorkTests {
 
     private static final List<String> TABLES = List.of("effect", "omnipaxos_fence");
@@ -136,7 +136,7 @@ class RecordedWorkTests {
     }
 
     private static void recordDatabaseMode(DataSource database, Path target) throws IOException {
-        List<String> tables = new ArrayList<>(DatabaseRows.LOG_TABLES);
+        List<String> tables = new ArrayList<>(DatabaseRows.LOG_AND_LOCK_TABLES);
         tables.addAll(TABLES);
         try (WorkApplication application = new WorkApplication(database, List.of(), "omnipaxos.mode=database")) {
             application.fill();

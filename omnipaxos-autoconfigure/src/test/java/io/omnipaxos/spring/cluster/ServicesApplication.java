@@ -3,6 +3,7 @@ package io.omnipaxos.spring.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLock;
@@ -38,6 +39,7 @@ final class ServicesApplication implements AutoCloseable {
     private static final Instant FAR_FUTURE = Instant.parse("2200-01-01T00:00:00Z");
 
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    private final Map<String, Long> lockTokens = new TreeMap<>();
 
     private ServicesApplication() {}
 
@@ -83,14 +85,30 @@ final class ServicesApplication implements AutoCloseable {
     private void write(String stage) throws InterruptedException {
         leadership().run(token -> notes().put(stage, "größe"));
         named().run(token -> notes().put(stage + ", fenced by the name", ""));
-        assertThat(locks().tryLock("held " + stage)).isPresent();
-        locks().tryLock("released " + stage).orElseThrow().close();
+        lock("held " + stage);
+        lock("released " + stage).close();
+        // A lock in the lock table enters the log with its first fenced write.
+        Admission.Scope bound = lock("bound " + stage).bind();
+        try (bound) {
+            notes().put(stage + ", fenced by a lock", "");
+        }
         locks().tryLock("kept " + stage, Duration.ZERO, FAR_FUTURE)
                 .orElseThrow()
                 .close();
         RunRecord previous = job().lastRun();
         jobs().requestRun(job().name()).join();
         await().atMost(ThreeNodes.PATIENCE).until(() -> job().lastRun(), run -> run != null && !run.equals(previous));
+    }
+
+    private FencedLock lock(String key) {
+        FencedLock lock = locks().tryLock(key).orElseThrow();
+        lockTokens.put(key, lock.fencingToken());
+        return lock;
+    }
+
+    /** Returns the tokens of the locks that {@link #fill} has taken and not kept. */
+    Map<String, Long> lockTokens() {
+        return lockTokens;
     }
 
     /** Describes the map, the run records and the locks that outlive their holder. */
@@ -101,7 +119,7 @@ final class ServicesApplication implements AutoCloseable {
                 .forEach((key, value) -> lines.add("note '%s': '%s'".formatted(key, value)));
         JobStatus job = job();
         lines.add("job %s, paused: %s".formatted(job.name(), job.paused()));
-        job.runs().forEach(run -> lines.add(describe(run)));
+        job.runs().forEach(run -> lines.addAll(describe(run)));
         for (String stage : STAGES) {
             lines.add("lock 'kept %s' is taken: %s"
                     .formatted(stage, locks().tryLock("kept " + stage).isEmpty()));
@@ -109,7 +127,7 @@ final class ServicesApplication implements AutoCloseable {
         return lines;
     }
 
-    private static String describe(RunRecord run) {
+    static List<String> describe(RunRecord run) {
         RunRecord.Claim claim = run.claim();
         return "run %s at %s on node %s: %s after %s ms, error: %s"
                 .formatted(
@@ -118,10 +136,12 @@ final class ServicesApplication implements AutoCloseable {
                         claim.node(),
                         run.outcome(),
                         run.durationMillis(),
-                        run.error());
+                        run.error())
+                .lines()
+                .toList();
     }
 
-    /** Returns an upper bound of all tokens issued so far, which are log indexes. */
+    /** Returns an upper bound of the tokens issued so far, except for those of locks from feature level 4. */
     long lastIndex() {
         return node().readBarrier().join();
     }
@@ -133,7 +153,7 @@ final class ServicesApplication implements AutoCloseable {
         tokens.put("cluster", leadership().call(token -> token));
         tokens.put(NAME, named().call(token -> token));
         for (String stage : STAGES) {
-            for (String key : List.of("held " + stage, "released " + stage)) {
+            for (String key : List.of("held " + stage, "released " + stage, "bound " + stage)) {
                 try (FencedLock lock = locks().tryLock(key, ThreeNodes.PATIENCE).orElseThrow()) {
                     tokens.put(key, lock.fencingToken());
                 }

@@ -99,7 +99,7 @@ final class RecordedMessages {
             case "0.1.0" -> ofFirstRelease();
             case "0.2.0" -> ofSecondRelease();
             case "0.3.0" -> ofThirdRelease();
-            case "0.4.0" -> ofFourthRelease();
+            case "0.4.0", "0.5.0" -> ofFourthRelease();
             default -> throw new IllegalArgumentException("Unknown release " + release);
         };
     }
