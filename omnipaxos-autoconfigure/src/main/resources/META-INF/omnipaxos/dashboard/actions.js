@@ -29,7 +29,11 @@ function confirm({ question, consequence, label, confirmLabel = label, isDestruc
   return new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true }));
 }
 
-function explain(failure) {
+function explain(failure, { endpoint }) {
+  if (endpoint && (failure.isDenied || failure.status === 404)) {
+    return `The request to the actuator endpoint was refused (${failure.message}). Your login has expired or lacks the permission, or a proxy blocks the endpoint. `
+      + 'If access to this page should permit actions, restrict it to operators, and set omnipaxos.dashboard.direct-actions=true.';
+  }
   return failure.isDenied ? `The application refused the action (${failure.message}). Your login has expired or lacks the permission. `
       + 'Behind a proxy, also check that the path of the session cookie covers this page, and that sessions are shared or sticky.'
     : failure.status === 405 ? 'The node that responded is read-only. Nothing was changed.'
@@ -42,10 +46,10 @@ async function perform(action, { cluster, onChange }) {
   }
   notify('busy', 'Sending the request …');
   try {
-    const { outcome, message } = await post(action.fields, RETRIES_PER_NODE * (cluster.responders.length - 1));
+    const { outcome, message } = await post(action.fields, cluster.actionRoute, RETRIES_PER_NODE * (cluster.responders.length - 1));
     notify(TONES[outcome] ?? 'bad', outcome === 'DONE' ? action.done ?? `${capitalized(message)}.` : `${inWords(outcome)}: ${cluster.withNames(message)}`);
   } catch (failure) {
-    notify('bad', explain(failure));
+    notify('bad', explain(failure, cluster.actionRoute));
   }
   onChange();
 }

@@ -17,10 +17,11 @@ function tabsOf({ counts, members, isEmbedded }) {
 export function masthead(cluster, view) {
   const current = view === 'job' ? 'jobs' : view;
   const source = cluster.responders.length > 1 ? count(cluster.responders.length, 'node') : cluster.node.name;
+  const readOnly = cluster.needsOptIn ? 'read-only without omnipaxos.dashboard.direct-actions' : 'read-only';
   return [
     h('h1', 'OmniPaxos ', cluster.clusterId !== 'omnipaxos' && h('span', cluster.clusterId)),
     h('nav', { 'aria-label': 'Views' }, tabsOf(cluster).map(([target, label, number]) =>
       h('a', { key: target, href: linkTo(target), 'aria-current': target === current && 'page' }, label, number > 0 && [' ', h('span.count', number.toLocaleString())]))),
-    h('small', { id: 'source' }, [cluster.isEmbedded ? 'Embedded mode' : 'Database mode', !cluster.writable && 'read-only', `via ${source}`, `times in ${zone()}`].filter(Boolean).join(' · ')),
+    h('small', { id: 'source' }, [cluster.isEmbedded ? 'Embedded mode' : 'Database mode', !cluster.writable && readOnly, `via ${source}`, `times in ${zone()}`].filter(Boolean).join(' · ')),
   ];
 }

@@ -3,7 +3,7 @@
  * must not come and go with each request.
  */
 import { colourOf } from './lanes.js';
-import { read, readState } from './server.js';
+import { read, readActionRoute, readState } from './server.js';
 
 const MEMORY_MILLIS = 30_000;
 /** The kinds of problems that are not in the log, so that not every node knows them. */
@@ -17,6 +17,7 @@ const names = new Map();
 /** A node keeps its colour when others leave, and when a restart in database mode gives it another pid. */
 const colouredNames = new Set();
 let followedPid = null;
+let actionRoute = { at: -Infinity };
 
 function remember(memory, key, value) {
   memory.set(key, { value, at: performance.now() });
@@ -58,6 +59,9 @@ async function readOverview() {
 /** Returns the overview with the local problems that other nodes have reported recently, and with lookups for nodes. */
 export async function readCluster() {
   const overview = await readOverview();
+  if (overview.writable && performance.now() - actionRoute.at > MEMORY_MILLIS) {
+    actionRoute = { ...await readActionRoute(), at: performance.now() };
+  }
   // With a constant number of requests, a round robin could give the overview to the same node forever.
   return clusterOf(overview.members.length > 1 && Math.random() < 0.5 ? await readOverview() : overview);
 }
@@ -71,8 +75,12 @@ function clusterOf(overview) {
   const members = overview.members.toSorted((one, other) => one.name.localeCompare(other.name, [], { numeric: true }) || one.pid - other.pid);
   members.forEach(member => colouredNames.add(member.name));
   const isEmbedded = overview.mode === 'EMBEDDED';
+  const hasRoute = Boolean(actionRoute.direct || actionRoute.endpoint);
   return {
     ...overview,
+    actionRoute,
+    writable: overview.writable && hasRoute,
+    needsOptIn: overview.writable && !hasRoute,
     members,
     isEmbedded,
     now: Date.parse(overview.at),

@@ -77,13 +77,35 @@ async function csrfHeader() {
 }
 
 /**
+ * Returns whether the page's own routes perform actions, and otherwise the address of the endpoint, if the page can reach it. That address
+ * could belong to another application if a proxy has renamed the page.
+ */
+export async function readActionRoute() {
+  const { direct, endpoint } = await get('action-route', text => text).catch(failure => {
+    // Nodes before release 0.6.0 have only direct actions.
+    return failure.status === 404 ? { direct: true } : Promise.reject(failure);
+  });
+  return { direct, endpoint: !direct && location.pathname.endsWith('/omnipaxos-dashboard/') ? endpoint : null };
+}
+
+/** The request to the endpoint lacks the usual header, because a browser sends its HTTP Basic login to another path only after a challenge. */
+function actionRequest({ action, ...fields }, endpoint, csrf) {
+  const query = queryOf(fields);
+  return endpoint ? {
+    path: endpoint,
+    headers: { 'Content-Type': 'application/json', Accept: 'application/json', ...csrf },
+    body: JSON.stringify({ action, ...Object.fromEntries(new URLSearchParams(query)) }),
+  } : { path: `actions/${action}${query}`, headers: { ...HEADERS, ...csrf } };
+}
+
+/**
  * Sends an action of the endpoint, and returns its outcome and message. A refusal that names the leader has changed nothing, and is
  * repeated up to `retries` times, because a load balancer may give the next request to that node.
  */
-export async function post({ action, ...fields }, retries) {
-  const headers = { ...HEADERS, ...await csrfHeader() };
+export async function post(fields, { endpoint }, retries) {
+  const { path, ...request } = actionRequest(fields, endpoint, await csrfHeader());
   for (let left = retries; ; left--) {
-    const { status, text } = await send(`actions/${action}${queryOf(fields)}`, { method: 'POST', headers }, ACTION_MILLIS);
+    const { status, text } = await send(path, { method: 'POST', ...request }, ACTION_MILLIS);
     const answer = parse(text);
     if (!answer?.outcome) {
       throw new RequestFailure(status);

@@ -22,8 +22,10 @@ import org.springframework.http.ResponseEntity;
 /**
  * A request of the live view for an action, in Spring MVC and WebFlux alike. It is refused if it comes from another site, even if the
  * application permits CORS for all paths.
+ *
+ * @param authorized false if access to the page does not entitle the client to actions; see {@link ActionRoute}
  */
-public record PageRequest(HttpHeaders headers, @Nullable Principal user) {
+public record PageRequest(HttpHeaders headers, @Nullable Principal user, boolean authorized) {
 
     /** The header that every mapping of an action requires, because a form cannot send it. */
     public static final String SCRIPT_HEADER = "X-Requested-With";
@@ -35,6 +37,9 @@ public record PageRequest(HttpHeaders headers, @Nullable Principal user) {
 
     private static final String FOREIGN =
             "the request seems to come from another site; if it does not, allow cookies, or let the proxy pass the Host header on";
+
+    private static final String NOT_DIRECT =
+            "access to the live view does not permit actions; send the action to the endpoint, or " + ActionRoute.OPT_IN;
 
     /** Not the application's mapper, because the page relies on the names of the fields. */
     private static final Json JSON = Json.plain();
@@ -57,11 +62,12 @@ public record PageRequest(HttpHeaders headers, @Nullable Principal user) {
         Map<String, String> sent = new HashMap<>(fields);
         sent.put("action", action);
         ActionLog log = new ActionLog(user, "the live view", sent);
-        if (isCrossSite()) {
+        if (!authorized || isCrossSite()) {
+            String reason = authorized ? FOREIGN : NOT_DIRECT;
             return CompletableFuture.completedFuture(respond(
                     log,
                     ResponseEntity.status(HttpStatus.FORBIDDEN)
-                            .body(new ActionDescription(action, "REFUSED", FOREIGN, null, null, null))));
+                            .body(new ActionDescription(action, "REFUSED", reason, null, null, null))));
         }
         return EXECUTOR.submitCompletable(() -> respond(log, log.perform(permitted)));
     }

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.overview.Reply;
 import io.omnipaxos.spring.actuate.MadeByConfiguration;
 import io.omnipaxos.spring.json.Json;
 import java.security.Principal;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -14,6 +15,7 @@ import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.http.CacheControl;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.stereotype.Controller;
@@ -25,8 +27,8 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
 /**
- * Serves the endpoint's reads and actions below the path of the live view, so that the page needs neither the actuator nor access to the
- * management port, and one security rule covers all of its requests.
+ * Serves the endpoint's reads below the path of the live view, so that the page needs neither the actuator nor access to the management
+ * port. It performs actions only if the application has opted in.
  */
 @RequestMapping("/omnipaxos-dashboard")
 public abstract class DashboardDataController {
@@ -86,6 +88,15 @@ public abstract class DashboardDataController {
         }
     }
 
+    /** Tells the page where to send its actions. */
+    @GetMapping("/action-route")
+    public ResponseEntity<byte[]> actionRoute() {
+        Map<String, @Nullable Object> route = new HashMap<>();
+        route.put("direct", actions != null && actions.isDirect());
+        route.put("endpoint", actions == null ? null : actions.endpointUrl());
+        return json(HttpStatus.OK.value(), route);
+    }
+
     @PostMapping(path = "/actions/{action:" + ACTIONS + "}", headers = PageRequest.SCRIPT_HEADER)
     public CompletionStage<ResponseEntity<byte[]>> act(
             @PathVariable("action") String action,
@@ -93,7 +104,7 @@ public abstract class DashboardDataController {
             @RequestHeader HttpHeaders headers,
             @Nullable Principal user) {
         PageActions permitted = actions;
-        return new PageRequest(headers, user)
+        return new PageRequest(headers, user, permitted != null && permitted.isDirect())
                 .perform(action, fields, permitted == null ? null : () -> permitted.perform(action, fields));
     }
 

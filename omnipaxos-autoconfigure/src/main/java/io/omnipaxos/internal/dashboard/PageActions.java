@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.dashboard;
 
+import io.omnipaxos.internal.actions.ActionRoute;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.dashboard.DashboardActions;
 import java.util.Map;
@@ -8,7 +9,7 @@ import org.springframework.http.ResponseEntity;
 
 /** Passes the live view's actions to the endpoint. A bean exists only if the endpoint's write operations are permitted. */
 @FunctionalInterface
-public interface PageActions extends DashboardActions {
+public interface PageActions extends DashboardActions, ActionRoute {
 
     /** Blocks for as long as the endpoint does. The fields have the names of the endpoint's parameters. */
     ResponseEntity<ActionDescription> perform(String action, Map<String, String> fields);

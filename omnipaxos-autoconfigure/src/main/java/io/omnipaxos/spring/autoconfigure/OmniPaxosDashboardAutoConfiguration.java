@@ -2,10 +2,10 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.dashboard.DashboardDataController;
+import io.omnipaxos.internal.dashboard.EndpointPageActions;
 import io.omnipaxos.internal.dashboard.PageActions;
 import io.omnipaxos.internal.overview.BriefSupplier;
 import io.omnipaxos.internal.overview.Overview;
-import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.actuate.NodeDescription;
 import io.omnipaxos.spring.actuate.OmniPaxosEndpoint;
 import io.omnipaxos.spring.dashboard.DashboardActions;
@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
 import org.springframework.boot.actuate.endpoint.EndpointId;
-import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -30,7 +31,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
-import org.springframework.http.ResponseEntity;
 import org.springframework.util.StringUtils;
 
 /** Auto-configuration for the page that shows the node; switched off by default. */
@@ -108,27 +108,20 @@ public final class OmniPaxosDashboardAutoConfiguration {
         /** Null, unless the write operations of the endpoint are permitted. */
         @Bean
         @Nullable
-        PageActions omniPaxosDashboardActions(OmniPaxosEndpoint omniPaxosEndpoint, EndpointAccessResolver access) {
-            return access.accessFor(ENDPOINT, Access.READ_ONLY) == Access.UNRESTRICTED
-                    ? (action, fields) -> answer(omniPaxosEndpoint.act(
-                            action,
-                            fields.get("to"),
-                            null,
-                            null,
-                            null,
-                            null,
-                            null,
-                            fields.get("job"),
-                            null,
-                            fields.get("key"),
-                            fields.get("token"),
-                            fields.get("time"),
-                            fields.get("id")))
-                    : null;
-        }
-
-        private static ResponseEntity<ActionDescription> answer(WebEndpointResponse<ActionDescription> answer) {
-            return ResponseEntity.status(answer.getStatus()).body(answer.getBody());
+        PageActions omniPaxosDashboardActions(
+                OmniPaxosEndpoint omniPaxosEndpoint,
+                EndpointAccessResolver access,
+                OmniPaxosProperties properties,
+                ObjectProvider<PathMappedEndpoints> webEndpoints,
+                Environment environment) {
+            if (access.accessFor(ENDPOINT, Access.READ_ONLY) != Access.UNRESTRICTED) {
+                return null;
+            }
+            boolean samePort = ManagementPortType.get(environment) == ManagementPortType.SAME;
+            return new EndpointPageActions(omniPaxosEndpoint, properties.dashboard().directActions(), () -> {
+                PathMappedEndpoints paths = samePort ? webEndpoints.getIfUnique() : null;
+                return paths == null ? null : paths.getPath(ENDPOINT);
+            });
         }
     }
 }

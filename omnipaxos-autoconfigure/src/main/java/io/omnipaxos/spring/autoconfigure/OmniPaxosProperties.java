@@ -711,8 +711,20 @@ public record OmniPaxosProperties(
      * Live view of the cluster.
      *
      * @param enabled Whether to serve the live view at /omnipaxos-dashboard/. The application's security rules apply.
+     * @param directActions Whether every client that may post to /omnipaxos-dashboard/** can perform the live view's
+     *     actions, regardless of the port and the security rules of the endpoint. By default, the browser sends them to
+     *     the endpoint, and startup warns if it cannot. Both ways require unrestricted endpoint access.
      */
-    public record Dashboard(@DefaultValue("false") boolean enabled) {}
+    public record Dashboard(@DefaultValue("false") boolean enabled, @Nullable Boolean directActions) {
+
+        @ConstructorBinding
+        public Dashboard {}
+
+        /** Creates the properties without direct actions. */
+        public Dashboard(boolean enabled) {
+            this(enabled, null);
+        }
+    }
 
     @Override
     public boolean supports(Class<?> type) {

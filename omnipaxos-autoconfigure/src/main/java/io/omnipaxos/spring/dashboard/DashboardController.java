@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.dashboard;
 
+import io.omnipaxos.internal.actions.ActionRoute;
 import io.omnipaxos.internal.actions.PageRequest;
 import io.omnipaxos.internal.overview.BriefSupplier;
 import io.omnipaxos.spring.actuate.MadeByConfiguration;
@@ -138,7 +139,7 @@ public class DashboardController {
         DashboardState state = new DashboardState(
                 Instant.now().toString(),
                 lease.toMillis(),
-                actions != null,
+                actions instanceof ActionRoute route ? route.isAvailable() : actions != null,
                 servletPath + PATH + "/",
                 work.get(),
                 description);
@@ -173,28 +174,28 @@ public class DashboardController {
 
     /** Resigns without a request, and so without a user. */
     public CompletionStage<ResponseEntity<byte[]>> resign() {
-        return resign(new HttpHeaders(), null);
+        return act(ownCall(), "resign", Map.of(), null);
     }
 
     @PostMapping(path = "/resign", headers = PageRequest.SCRIPT_HEADER)
     CompletionStage<ResponseEntity<byte[]>> resign(@RequestHeader HttpHeaders headers, @Nullable Principal user) {
-        return act(new PageRequest(headers, user), "resign", Map.of(), null);
+        return act(request(headers, user), "resign", Map.of(), null);
     }
 
     /** Transfers the leadership without a request, and so without a user. */
     public CompletionStage<ResponseEntity<byte[]>> transfer(String to) {
-        return transfer(to, new HttpHeaders(), null);
+        return act(ownCall(), "transfer", Map.of("to", to), to);
     }
 
     @PostMapping(path = "/transfer/{to}", headers = PageRequest.SCRIPT_HEADER)
     CompletionStage<ResponseEntity<byte[]>> transfer(
             @PathVariable("to") String to, @RequestHeader HttpHeaders headers, @Nullable Principal user) {
-        return act(new PageRequest(headers, user), "transfer", Map.of("to", to), to);
+        return act(request(headers, user), "transfer", Map.of("to", to), to);
     }
 
     /** Runs, pauses or resumes a job without a request, and so without a user. */
     public CompletionStage<ResponseEntity<byte[]>> operateJob(String operation, String job) {
-        return operateJob(operation, job, new HttpHeaders(), null);
+        return act(ownCall(), operation + "-job", Map.of("job", job), job);
     }
 
     @PostMapping(path = "/jobs/{operation:run|pause|resume}", headers = PageRequest.SCRIPT_HEADER)
@@ -203,7 +204,16 @@ public class DashboardController {
             @RequestParam("job") String job,
             @RequestHeader HttpHeaders headers,
             @Nullable Principal user) {
-        return act(new PageRequest(headers, user), operation + "-job", Map.of("job", job), job);
+        return act(request(headers, user), operation + "-job", Map.of("job", job), job);
+    }
+
+    private static PageRequest ownCall() {
+        return new PageRequest(new HttpHeaders(), null, true);
+    }
+
+    /** An application that supplies its own actions has thereby opted in. */
+    private PageRequest request(HttpHeaders headers, @Nullable Principal user) {
+        return new PageRequest(headers, user, !(actions instanceof ActionRoute route) || route.isDirect());
     }
 
     private CompletionStage<ResponseEntity<byte[]>> act(

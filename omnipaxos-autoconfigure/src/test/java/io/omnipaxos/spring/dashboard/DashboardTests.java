@@ -180,6 +180,7 @@ class DashboardTests {
                         "--server.port=0",
                         "--omnipaxos.storage.type=memory",
                         "--omnipaxos.dashboard.enabled=true",
+                        "--omnipaxos.dashboard.direct-actions=true",
                         "--management.metrics.use-global-registry=false",
                         "--management.endpoints.web.exposure.include=omnipaxos",
                         "--management.endpoint.omnipaxos.access=" + access);
