@@ -388,6 +388,8 @@
                     <groups>${tests.tags}</groups>
                     <excludedGroups>${tests.other-tags}</excludedGroups>
                     <systemPropertyVariables>
+                        <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+                        <junit.jupiter.extensions.autodetection.include>io.omnipaxos.*</junit.jupiter.extensions.autodetection.include>
                         <stress.options>${stress.options}</stress.options>
                         <tests.share>${tests.share}</tests.share>
                     </systemPropertyVariables>
@@ -541,6 +543,38 @@
                                             <version>${jcstress.version}</version>
                                         </path>
                                     </annotationProcessorPaths>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+
+        <profile>
+            <!-- The extension that lengthens Awaitility's default timeout, for each module that registers it. -->
+            <id>patience-sources</id>
+            <activation>
+                <file>
+                    <exists>${basedir}/src/test/resources/META-INF/services/org.junit.jupiter.api.extension.Extension</exists>
+                </file>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>build-helper-maven-plugin</artifactId>
+                        <version>${build-helper-maven-plugin.version}</version>
+                        <executions>
+                            <execution>
+                                <id>patience-sources</id>
+                                <goals>
+                                    <goal>add-test-source</goal>
+                                </goals>
+                                <configuration>
+                                    <sources>
+                                        <source>${maven.multiModuleProjectDirectory}/omnipaxos-transport-http/src/patience/java</source>
+                                    </sources>
                                 </configuration>
                             </execution>
                         </executions>
