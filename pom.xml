@@ -664,6 +664,40 @@
         </profile>
 
         <profile>
+            <!-- Runs tests only in the modules whose artifact ids match this pattern, and merely builds their dependencies. -->
+            <id>selected-modules</id>
+            <activation>
+                <property>
+                    <name>tests.modules</name>
+                </property>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>build-helper-maven-plugin</artifactId>
+                        <version>${build-helper-maven-plugin.version}</version>
+                        <executions>
+                            <execution>
+                                <id>skip-other-modules</id>
+                                <goals>
+                                    <goal>regex-property</goal>
+                                </goals>
+                                <configuration>
+                                    <!-- Keeps the first word of the value if the module matches, and otherwise the last. -->
+                                    <name>skipTests</name>
+                                    <value>false ${project.artifactId} true</value>
+                                    <regex>^(false) (?:${tests.modules}) true$|^.* (true)$</regex>
+                                    <replacement>$1$2</replacement>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+
+        <profile>
             <!-- Whoever names a test wants it, however long it is. -->
             <id>named-test</id>
             <activation>

@@ -12,7 +12,7 @@
     <artifactId>release</artifactId>
 
     <name>OmniPaxos Release</name>
-    <description>Packs the bundle for Maven Central, and tests the command that builds it</description>
+    <description>Packs the bundle for Maven Central, and tests the command that builds it and the CI stages</description>
 
     <properties>
         <bouncycastle.version>1.87</bouncycastle.version>
@@ -29,6 +29,11 @@
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -31,6 +31,7 @@ class PublicApiTests {
     @ParameterizedTest
     @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", LAST_RELEASE})
     @Tag("long")
+    @Tag("gate")
     void isCompatibleWithRelease(String release, @TempDir Path directory) throws Exception {
         Set<String> found = ApiComparison.incompatibilities(jarsOf(release), currentJars(directory));
         found.removeIf(excluded());

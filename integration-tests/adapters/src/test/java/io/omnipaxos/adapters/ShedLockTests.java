@@ -126,6 +126,7 @@ class ShedLockTests {
 
     @Test
     @Tag("long")
+    @Tag("gate")
     void anExtendedLockOutlastsItsFirstLimit() {
         LockConfiguration first = configuration(Duration.ofSeconds(2), Duration.ZERO);
         SimpleLock extended = provider(1)
@@ -227,6 +228,7 @@ class ShedLockTests {
 
     @Test
     @Tag("long")
+    @Tag("gate")
     void aLockOutlastsTheSessionOfItsNodeBecauseItsJobMayStillRun() {
         try (TestCluster own = Applications.cluster(Jobs.class)
                 .property("omnipaxos.session.duration", "3s")
@@ -248,6 +250,7 @@ class ShedLockTests {
 
     @Test
     @Tag("long")
+    @Tag("gate")
     void aShutdownWaitsUntilRunningJobsHaveUnlocked() {
         OmniPaxosLockProvider provider = cluster.bean(3, OmniPaxosLockProvider.class);
         SimpleLock lock = lock(3, HOUR, Duration.ZERO).orElseThrow();

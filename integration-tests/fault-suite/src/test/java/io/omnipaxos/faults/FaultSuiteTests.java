@@ -27,6 +27,7 @@ class FaultSuiteTests {
     private static final String CRITICAL_AIMS = "counter-before-commit,job-after-commit";
 
     @Test
+    @Tag("gate")
     void embeddedModeKeepsItsGuarantees() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
 
@@ -34,6 +35,7 @@ class FaultSuiteTests {
     }
 
     @Test
+    @Tag("gate")
     void postgresKeepsTheGuarantees() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         assumeTrue(new PgBouncer(POSTGRES).isInstalled(), "PgBouncer is not installed");
@@ -78,7 +80,16 @@ class FaultSuiteTests {
     }
 
     @Test
-    void previousReleaseIsUpdatedAndRolledBackBeforeTheSwitchToLockSlots() throws IOException {
+    void previousReleaseIsUpdatedAndRolledBack() throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+        String release = "../../omnipaxos-autoconfigure/src/released/0.5.0";
+
+        run(Map.of(
+                "target", "postgresql", "seed", "10", "kinds", "rolling-update", "release", release, "keys", "true"));
+    }
+
+    @Test
+    void releaseWithoutLockSlotsIsUpdatedAndRolledBackBeforeTheSwitch() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         String release = "../../omnipaxos-autoconfigure/src/released/0.4.0";
 

@@ -39,7 +39,8 @@ public record PageRequest(HttpHeaders headers, @Nullable Principal user, boolean
             "the request seems to come from another site; if it does not, allow cookies, or let the proxy pass the Host header on";
 
     private static final String NOT_DIRECT =
-            "access to the live view does not permit actions; send the action to the endpoint, or " + ActionRoute.OPT_IN;
+            "access to the live view does not permit actions; send the action to the endpoint, or "
+                    + ActionRoute.OPT_IN;
 
     /** Not the application's mapper, because the page relies on the names of the fields. */
     private static final Json JSON = Json.plain();

@@ -118,10 +118,11 @@ public final class OmniPaxosDashboardAutoConfiguration {
                 return null;
             }
             boolean samePort = ManagementPortType.get(environment) == ManagementPortType.SAME;
-            return new EndpointPageActions(omniPaxosEndpoint, properties.dashboard().directActions(), () -> {
-                PathMappedEndpoints paths = samePort ? webEndpoints.getIfUnique() : null;
-                return paths == null ? null : paths.getPath(ENDPOINT);
-            });
+            return new EndpointPageActions(
+                    omniPaxosEndpoint, properties.dashboard().directActions(), () -> {
+                        PathMappedEndpoints paths = samePort ? webEndpoints.getIfUnique() : null;
+                        return paths == null ? null : paths.getPath(ENDPOINT);
+                    });
         }
     }
 }

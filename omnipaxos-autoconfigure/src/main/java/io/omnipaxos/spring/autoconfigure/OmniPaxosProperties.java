@@ -715,7 +715,9 @@ public record OmniPaxosProperties(
      *     actions, regardless of the port and the security rules of the endpoint. By default, the browser sends them to
      *     the endpoint, and startup warns if it cannot. Both ways require unrestricted endpoint access.
      */
-    public record Dashboard(@DefaultValue("false") boolean enabled, @Nullable Boolean directActions) {
+    public record Dashboard(
+            @DefaultValue("false") boolean enabled,
+            @Nullable Boolean directActions) {
 
         @ConstructorBinding
         public Dashboard {}

@@ -145,6 +145,7 @@ abstract class FencedKeysContract {
 
     @Test
     @Tag("long")
+    @Tag("gate")
     void everyKeyHasItsOwnRowsUntilItIsRemoved() {
         String job = "j".repeat(200);
         String stem = "é".repeat(199);

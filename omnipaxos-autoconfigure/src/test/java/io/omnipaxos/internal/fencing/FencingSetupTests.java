@@ -295,6 +295,7 @@ class FencingSetupTests {
 
     @Test
     @Tag("long")
+    @Tag("gate")
     void unsupportedDatabaseFailsTheStartup() {
         DataSource other = new DelegatingDataSource(database) {
             @Override

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("long")
+@Tag("gate")
 class MariaDbFencedTransactionTests extends ServerTransactionContract {
 
     @RegisterExtension

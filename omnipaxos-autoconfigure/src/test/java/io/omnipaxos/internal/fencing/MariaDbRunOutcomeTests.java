@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("long")
+@Tag("gate")
 class MariaDbRunOutcomeTests extends RunOutcomeContract {
 
     @RegisterExtension

@@ -134,6 +134,7 @@ abstract class RunOutcomeContract {
     }
 
     @Tag("long")
+    @Tag("gate")
     @ParameterizedTest
     @ValueSource(strings = {"declares", "restores", "swallows", "wraps"})
     void runThatAHandoverInterruptsIsRolledBackAndRerun(String handling) {

@@ -93,6 +93,7 @@ class RecordedApplicationTests {
 
     @Test
     @Tag("long")
+    @Tag("gate")
     void keysInRedisAreWhole(@TempDir Path directory) throws IOException {
         try (TestRedis server = TestRedis.durable(directory)) {
             RedisContent.write(server, Files.readAllLines(files.resolve("redis-1/keys.txt")));
@@ -112,6 +113,7 @@ class RecordedApplicationTests {
     /** Nodes of both versions write to the same resources while one is updated after the other. */
     @Test
     @Tag("long")
+    @Tag("gate")
     void tokensThatResourcesHaveSeenCount(@TempDir Path directory) throws IOException {
         try (TestRedis server = TestRedis.volatileOne(directory)) {
             RedisContent.write(server, Files.readAllLines(files.resolve("redis-1/keys.txt")));
@@ -138,6 +140,7 @@ class RecordedApplicationTests {
     /** Readers outside of the cluster find the fields that they know. */
     @Test
     @Tag("long")
+    @Tag("gate")
     void theLeaderIsPublishedAsBefore(@TempDir Path directory) throws IOException {
         JsonNode recorded = new JsonMapper().readTree(Files.readString(files.resolve("redis-1/leader.json")));
         try (TestRedis server = TestRedis.durable(directory);

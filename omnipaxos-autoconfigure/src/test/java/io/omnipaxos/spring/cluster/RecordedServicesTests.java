@@ -47,6 +47,7 @@ class RecordedServicesTests {
 
     @Test
     @Tag("long")
+    @Tag("gate")
     void continuesFromTheRowsInTheReleasedSchema() throws Exception {
         DataSource database = emptyDatabase();
         ResourceDatabasePopulator scripts = new ResourceDatabasePopulator(
@@ -81,6 +82,7 @@ class RecordedServicesTests {
     @ParameterizedTest
     @ValueSource(strings = {"embedded", "database"})
     @Tag("long")
+    @Tag("gate")
     void restoresABackupInEmbeddedMode(String source) throws Exception {
         try (ServicesApplication application = ServicesApplication.embedded(IN_MEMORY, restoreFrom(source))) {
             assertContinues(application, source);

@@ -58,6 +58,7 @@ class RecordedWorkTests {
 
     @Test
     @Tag("long")
+    @Tag("gate")
     void continuesInDatabaseMode() throws IOException {
         DataSource database = restore("database.sql");
 

@@ -83,12 +83,15 @@ class RouteAccessTests {
     void aRuleForTheEndpointAloneProtectsEveryAction(String kind, int ports, CapturedOutput output) {
         start(kind, ports, "operators=/actuator/**");
 
-        assertThat(PAGE_READS).allSatisfy(route -> assertThat(access("server", route)).containsExactly(401, 200, 200));
-        assertThat(PAGE_ACTIONS).allSatisfy(route -> assertThat(access("server", route)).containsExactly(401, 403, 403));
+        assertThat(PAGE_READS)
+                .allSatisfy(route -> assertThat(access("server", route)).containsExactly(401, 200, 200));
+        assertThat(PAGE_ACTIONS)
+                .allSatisfy(route -> assertThat(access("server", route)).containsExactly(401, 403, 403));
         assertThat(isPaused()).isFalse();
         assertThat(output.getOut().contains("The live view is read-only")).isEqualTo(ports == 2);
         assertThat(endpointOfPage(PAGE)).isEqualTo(ports == 1 ? ".." + ENDPOINT : "");
-        assertThat(ENDPOINT_ROUTES).allSatisfy(route -> assertThat(access("management", route)).containsExactly(401, 403, 200));
+        assertThat(ENDPOINT_ROUTES)
+                .allSatisfy(route -> assertThat(access("management", route)).containsExactly(401, 403, 200));
         await().until(this::isPaused);
     }
 
@@ -100,8 +103,10 @@ class RouteAccessTests {
 
         assertPageRefusesActions();
         if (ports == 2) {
-            assertThat(ENDPOINT_ROUTES).allSatisfy(route -> assertThat(access("server", route)).containsOnly(404));
-            assertThat(PAGE_ACTIONS).allSatisfy(route -> assertThat(access("management", route)).containsOnly(404));
+            assertThat(ENDPOINT_ROUTES)
+                    .allSatisfy(route -> assertThat(access("server", route)).containsOnly(404));
+            assertThat(PAGE_ACTIONS)
+                    .allSatisfy(route -> assertThat(access("management", route)).containsOnly(404));
         }
         // Only a servlet server shares its port with the peers, and no login replaces their signature.
         for (PeerService service : PeerService.values()) {
@@ -116,13 +121,18 @@ class RouteAccessTests {
     void withTheOptInTheRuleOfThePageDecides(String kind, int ports, CapturedOutput output) {
         start(kind, ports, OPT_IN, "operators=/actuator/**," + PAGE + "/**");
 
-        assertThat(PAGE_READS).allSatisfy(route -> assertThat(access("server", route)).containsExactly(401, 403, 200));
+        assertThat(PAGE_READS)
+                .allSatisfy(route -> assertThat(access("server", route)).containsExactly(401, 403, 200));
         for (String route : PAGE_ACTIONS) {
             assertThat(send("server", route, null).statusCode()).as(route).isEqualTo(401);
             assertThat(send("server", route, "user").statusCode()).as(route).isEqualTo(403);
         }
         assertThat(isPaused()).isFalse();
-        assertThat(PAGE_ACTIONS).allSatisfy(route -> assertThat(send("server", route, "operator").body()).contains("\"outcome\"").doesNotContain(OPT_IN));
+        assertThat(PAGE_ACTIONS)
+                .allSatisfy(
+                        route -> assertThat(send("server", route, "operator").body())
+                                .contains("\"outcome\"")
+                                .doesNotContain(OPT_IN));
         await().until(this::isPaused);
         assertThat(output).doesNotContain("The live view is read-only");
     }
@@ -130,7 +140,13 @@ class RouteAccessTests {
     @ParameterizedTest
     @CsvSource({"management.endpoints.web.exposure.exclude=omnipaxos", "management.server.port=-1"})
     void writeAccessOverJmxGivesThePageNoActions(String withoutHttp) {
-        start("servlet", 1, "public=/**", withoutHttp, "spring.jmx.enabled=true", "management.endpoints.jmx.exposure.include=omnipaxos");
+        start(
+                "servlet",
+                1,
+                "public=/**",
+                withoutHttp,
+                "spring.jmx.enabled=true",
+                "management.endpoints.jmx.exposure.include=omnipaxos");
 
         assertPageRefusesActions();
         assertThat(endpointOfPage(PAGE)).isEmpty();
@@ -141,7 +157,8 @@ class RouteAccessTests {
     void theOptInDoesNotOverrideReadOnlyAccess() {
         start("servlet", 1, "public=/**", OPT_IN, "management.endpoints.access.max-permitted=read-only");
 
-        assertThat(PAGE_ACTIONS).allSatisfy(route -> assertThat(access("server", route)).containsOnly(405));
+        assertThat(PAGE_ACTIONS)
+                .allSatisfy(route -> assertThat(access("server", route)).containsOnly(405));
     }
 
     @Test
@@ -161,7 +178,12 @@ class RouteAccessTests {
         "reactive, spring.webflux.base-path, /manage"
     })
     void thePageFindsAnEndpointThatHasBeenMoved(String kind, String prefix, String basePath) {
-        start(kind, 1, prefix + "=/app", "management.endpoints.web.base-path=" + basePath, "management.endpoints.web.path-mapping.omnipaxos=cluster");
+        start(
+                kind,
+                1,
+                prefix + "=/app",
+                "management.endpoints.web.base-path=" + basePath,
+                "management.endpoints.web.path-mapping.omnipaxos=cluster");
 
         URI endpoint = URI.create("/app" + PAGE + "/").resolve(endpointOfPage("/app" + PAGE));
 
@@ -173,11 +195,17 @@ class RouteAccessTests {
     void theseTestsListEveryRoute() {
         start("servlet", 1);
         List<String> served = new ArrayList<>();
-        context.getBean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class).getHandlerMethods().forEach((mapping, handler) -> {
-            if (handler.getBeanType().getName().startsWith("io.omnipaxos")) {
-                mapping.getPatternValues().forEach(path -> served.add(mapping.getMethodsCondition().getMethods().iterator().next() + " " + path));
-            }
-        });
+        context.getBean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class)
+                .getHandlerMethods()
+                .forEach((mapping, handler) -> {
+                    if (handler.getBeanType().getName().startsWith("io.omnipaxos")) {
+                        mapping.getPatternValues()
+                                .forEach(path -> served.add(mapping.getMethodsCondition()
+                                                .getMethods()
+                                                .iterator()
+                                                .next() + " " + path));
+                    }
+                });
         context.getBean(WebEndpointsSupplier.class).getEndpoints().stream()
                 .flatMap(endpoint -> endpoint.getOperations().stream())
                 .map(operation -> operation.getRequestPredicate())
@@ -227,11 +255,15 @@ class RouteAccessTests {
     }
 
     private boolean isPaused() {
-        return context.getBean(ScheduledJobs.class).find("billing").orElseThrow().paused();
+        return context.getBean(ScheduledJobs.class)
+                .find("billing")
+                .orElseThrow()
+                .paused();
     }
 
     private String endpointOfPage(String page) {
-        String route = send("server", "GET " + page + "/action-route", "operator").body();
+        String route =
+                send("server", "GET " + page + "/action-route", "operator").body();
         return JsonMapper.shared().readTree(route).path("endpoint").asString("");
     }
 
@@ -256,9 +288,12 @@ class RouteAccessTests {
                     .POST(BodyPublishers.ofString(takesBody ? "{\"action\":\"pause-job\",\"job\":\"billing\"}" : ""));
         }
         if (user != null) {
-            request.header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth(user, "pass", StandardCharsets.UTF_8));
+            request.header(
+                    "Authorization", "Basic " + HttpHeaders.encodeBasicAuth(user, "pass", StandardCharsets.UTF_8));
         }
-        return HttpClient.newHttpClient().sendAsync(request.build(), BodyHandlers.ofString()).join();
+        return HttpClient.newHttpClient()
+                .sendAsync(request.build(), BodyHandlers.ofString())
+                .join();
     }
 
     private static List<String> routes(String prefix, String... paths) {

@@ -37,7 +37,10 @@ class SecuredApplication {
     /** Each user has the role of the same name. */
     @Bean
     UserDetailsService users() {
-        return name -> User.withUsername(name).password("{noop}pass").roles(name.toUpperCase(Locale.ROOT)).build();
+        return name -> User.withUsername(name)
+                .password("{noop}pass")
+                .roles(name.toUpperCase(Locale.ROOT))
+                .build();
     }
 
     @Bean
@@ -48,8 +51,12 @@ class SecuredApplication {
     @Bean
     @ConditionalOnWebApplication(type = Type.SERVLET)
     SecurityFilterChain servletRules(HttpSecurity http) {
-        return http.authorizeHttpRequests(requests -> requests.requestMatchers(publicPaths).permitAll()
-                        .requestMatchers(operatorPaths).hasRole("OPERATOR").anyRequest().authenticated())
+        return http.authorizeHttpRequests(requests -> requests.requestMatchers(publicPaths)
+                        .permitAll()
+                        .requestMatchers(operatorPaths)
+                        .hasRole("OPERATOR")
+                        .anyRequest()
+                        .authenticated())
                 .csrf(csrf -> csrf.disable())
                 .httpBasic(Customizer.withDefaults())
                 .build();
@@ -58,8 +65,12 @@ class SecuredApplication {
     @Bean
     @ConditionalOnWebApplication(type = Type.REACTIVE)
     SecurityWebFilterChain reactiveRules(ServerHttpSecurity http) {
-        return http.authorizeExchange(requests -> requests.pathMatchers(publicPaths).permitAll()
-                        .pathMatchers(operatorPaths).hasRole("OPERATOR").anyExchange().authenticated())
+        return http.authorizeExchange(requests -> requests.pathMatchers(publicPaths)
+                        .permitAll()
+                        .pathMatchers(operatorPaths)
+                        .hasRole("OPERATOR")
+                        .anyExchange()
+                        .authenticated())
                 .csrf(csrf -> csrf.disable())
                 .httpBasic(Customizer.withDefaults())
                 .build();

@@ -49,6 +49,7 @@ import org.springframework.jdbc.support.JdbcUtils;
 
 /** How the statements of database mode behave with a real server, driver and pool. */
 @Tag("long")
+@Tag("gate")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(OutputCaptureExtension.class)
 abstract class ConnectionContract {

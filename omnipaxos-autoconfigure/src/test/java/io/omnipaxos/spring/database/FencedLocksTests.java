@@ -52,6 +52,7 @@ class FencedLocksTests {
 
     @Nested
     @Tag("long")
+    @Tag("gate")
     class InSlotsOnPostgres extends FencedLocksContract {
 
         @RegisterExtension
@@ -65,6 +66,7 @@ class FencedLocksTests {
 
     @Nested
     @Tag("long")
+    @Tag("gate")
     class InSlotsOnMariaDb extends FencedLocksContract {
 
         @RegisterExtension

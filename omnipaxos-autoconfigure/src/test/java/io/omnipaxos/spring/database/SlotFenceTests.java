@@ -35,6 +35,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Slots as the fence of transactions. The keys "Aa" and "BB" share a slot, so the log grants one while the other is held. */
 @Tag("long")
+@Tag("gate")
 @Timeout(120)
 class SlotFenceTests {
 

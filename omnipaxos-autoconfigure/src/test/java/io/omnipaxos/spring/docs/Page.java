@@ -37,7 +37,7 @@ record Page(Path file, List<String> prose) {
         }
     }
 
-    /** The README, the changelog and everything below docs. */
+    /** The README, the changelog, the pages for contributors and everything below docs. */
     static List<Page> all() throws IOException {
         List<Page> pages = new ArrayList<>();
         try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
@@ -49,6 +49,8 @@ record Page(Path file, List<String> prose) {
         }
         pages.add(read(ROOT.resolve("README.md")));
         pages.add(read(ROOT.resolve("CHANGELOG.md")));
+        pages.add(read(ROOT.resolve(".github/CONTRIBUTING.md")));
+        pages.add(read(ROOT.resolve(".github/SECURITY.md")));
         return pages;
     }
 

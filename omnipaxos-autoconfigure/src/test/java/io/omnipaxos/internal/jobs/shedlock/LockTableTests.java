@@ -195,6 +195,7 @@ class LockTableTests {
 
     @Nested
     @Tag("long")
+    @Tag("gate")
     class OnPostgres extends Contract {
 
         @RegisterExtension
@@ -208,6 +209,7 @@ class LockTableTests {
 
     @Nested
     @Tag("long")
+    @Tag("gate")
     class OnMariaDb extends Contract {
 
         @RegisterExtension

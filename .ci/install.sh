@@ -1,0 +1,59 @@
+# shellcheck shell=bash
+# Installs the programs that the stages need.
+
+# What tests need: the Redis that they start is linked against OpenSSL 3, nodes are paused with kill, and pages are shown in
+# a browser. The long tests of database mode start their own PostgreSQL, MariaDB and PgBouncer.
+install_needs() {
+  local packages=() as_root=()
+  command -v javac >/dev/null || [ -n "${JAVA_HOME:-}" ] || packages+=(openjdk-17-jdk-headless)
+  [ ! -x /sbin/ldconfig ] || /sbin/ldconfig -p | grep 'libssl\.so\.3' >/dev/null || packages+=(openssl)
+  type -P kill >/dev/null || packages+=(procps)
+  [ -n "$(type -P chromium chromium-browser google-chrome)" ] || packages+=(chromium)
+  compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || packages+=(postgresql)
+  [ -x /usr/sbin/mariadbd ] || packages+=(mariadb-server-core mariadb-client-core)
+  type -P mariadb-dump >/dev/null || packages+=(mariadb-client)
+  [ -x /usr/sbin/pgbouncer ] || packages+=(pgbouncer)
+  if [ "${#packages[@]}" -eq 0 ]; then
+    return
+  fi
+  if [ "$(id -u)" -ne 0 ]; then
+    if [ -z "${CI:-}" ]; then
+      echo "Tests would be skipped without these packages, so install them first: ${packages[*]}" >&2
+      return 1
+    fi
+    as_root=(sudo)
+  fi
+  "${as_root[@]}" apt-get update -qq
+  "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}"
+}
+
+# Only unpacks the package, because installing it would start a Prometheus server. Without promtool, the alert tests are skipped.
+unpack_promtool() {
+  local directory="$PWD/target/prometheus"
+  if ! command -v promtool >/dev/null; then
+    mkdir -p "$directory"
+    (cd "$directory" && apt-get download -qq prometheus && dpkg-deb -x prometheus_*.deb .) || echo "promtool is not available" >&2
+    PATH="$PATH:$directory/usr/bin"
+  fi
+}
+
+# install_from_conda DIRECTORY PACKAGE...: installs the packages in that directory below target.
+install_from_conda() {
+  if ! command -v micromamba >/dev/null; then
+    echo "This stage needs micromamba to install ${*:2}" >&2
+    return 1
+  fi
+  micromamba create -y -q -p "$PWD/target/$1" -c conda-forge "${@:2}" >&2
+}
+
+# Prints the home of a JDK 25, which it installs if there is none.
+find_jdk_25() {
+  local home
+  for home in /usr/lib/jvm/* "$PWD/target/jdk-25/lib/jvm"; do
+    if [ -x "$home/bin/javac" ] && grep -qs '^JAVA_VERSION="25[."]' "$home/release"; then
+      echo "$home"
+      return
+    fi
+  done
+  install_from_conda jdk-25 openjdk=25 && echo "$PWD/target/jdk-25/lib/jvm"
+}
