@@ -712,8 +712,8 @@ public record OmniPaxosProperties(
      *
      * @param enabled Whether to serve the live view at /omnipaxos-dashboard/. The application's security rules apply.
      * @param directActions Whether every client that may post to /omnipaxos-dashboard/** can perform the live view's
-     *     actions, regardless of the port and the security rules of the endpoint. By default, the browser sends them to
-     *     the endpoint, and startup warns if it cannot. Both ways require unrestricted endpoint access.
+     *     actions, regardless of the port and the security rules of the endpoint. Defaults to sending them from the
+     *     browser to the endpoint, with a warning if that is impossible. Both ways require unrestricted endpoint access.
      */
     public record Dashboard(
             @DefaultValue("false") boolean enabled,

@@ -6,12 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.http.protocol.PeerService;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +25,12 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.MediaType;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.util.AntPathMatcher;
+import org.springframework.web.client.RestClient;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -69,6 +69,10 @@ class RouteAccessTests {
             "GET " + ENDPOINT + "/jobs/billing",
             "POST " + ENDPOINT + "/backup",
             "POST " + ENDPOINT);
+
+    private static final RestClient CLIENT = RestClient.builder()
+            .requestFactory(new SimpleClientHttpRequestFactory())
+            .build();
 
     @AutoClose
     private ConfigurableApplicationContext context;
@@ -222,7 +226,7 @@ class RouteAccessTests {
 
     private void assertPageRefusesActions() {
         for (String route : PAGE_ACTIONS) {
-            HttpResponse<String> response = send("server", route, null);
+            Response response = send("server", route, null);
             assertThat(response.statusCode()).as(route).isEqualTo(403);
             assertThat(response.body()).as(route).contains(OPT_IN);
         }
@@ -231,7 +235,8 @@ class RouteAccessTests {
     private void start(String kind, int ports, String... properties) {
         List<String> all = new ArrayList<>(List.of(properties));
         all.addAll(List.of(
-                "spring.autoconfigure.exclude=org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
+                "spring.autoconfigure.exclude=org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration,"
+                        + "org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration",
                 "spring.main.banner-mode=off",
                 "spring.main.web-application-type=" + kind,
                 "server.address=127.0.0.1",
@@ -276,25 +281,33 @@ class RouteAccessTests {
     }
 
     /** Uses a new connection, because Netty may read nothing more from one on which it has refused a request. */
-    private HttpResponse<String> send(String server, String route, String user) {
+    private Response send(String server, String route, String user) {
         String[] parts = route.split(" ");
         String port = context.getEnvironment().getRequiredProperty("local." + server + ".port");
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + parts[1]))
-                .version(HttpClient.Version.HTTP_1_1)
+        RestClient.RequestBodySpec request = CLIENT.method(HttpMethod.valueOf(parts[0]))
+                .uri(URI.create("http://127.0.0.1:" + port + parts[1]))
+                .accept(MediaType.ALL)
+                .header("Connection", "close")
                 .header("X-Requested-With", "XMLHttpRequest");
-        if (parts[0].equals("POST")) {
-            boolean takesBody = !route.contains(PAGE) && !route.endsWith("/backup");
-            request.header("Content-Type", "application/json")
-                    .POST(BodyPublishers.ofString(takesBody ? "{\"action\":\"pause-job\",\"job\":\"billing\"}" : ""));
+        if (parts[0].equals("POST") && !route.contains(PAGE)) {
+            request.contentType(MediaType.APPLICATION_JSON)
+                    .body(route.endsWith("/backup") ? "{}" : "{\"action\":\"pause-job\",\"job\":\"billing\"}");
         }
         if (user != null) {
-            request.header(
-                    "Authorization", "Basic " + HttpHeaders.encodeBasicAuth(user, "pass", StandardCharsets.UTF_8));
+            request.headers(headers -> headers.setBasicAuth(user, "pass"));
         }
-        return HttpClient.newHttpClient()
-                .sendAsync(request.build(), BodyHandlers.ofString())
-                .join();
+        return request.exchange(
+                (sent, response) -> new Response(response.getStatusCode().value(), bodyOf(response)));
     }
+
+    private static String bodyOf(ClientHttpResponse response) throws IOException {
+        // The connection has no stream for these responses.
+        boolean isEmpty =
+                response.getStatusCode().value() == 401 || response.getHeaders().getContentLength() == 0;
+        return isEmpty ? "" : new String(response.getBody().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    private record Response(int statusCode, String body) {}
 
     private static List<String> routes(String prefix, String... paths) {
         return Stream.of(paths).map(prefix::concat).toList();
