@@ -68,6 +68,7 @@ class MixedVersionsIT {
     }
 
     @Test
+    @Tag("gate")
     void thePreviousReleaseIsUpdatedAndRolledBack() throws IOException {
         updateAndRollBack(PREVIOUS_RELEASE);
     }

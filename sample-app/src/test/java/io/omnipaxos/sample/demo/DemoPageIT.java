@@ -71,7 +71,17 @@ class DemoPageIT {
             assertThat(browser.evaluate("document.getElementById('last').textContent"))
                     .endsWith(", none missing");
             assertThat(browser.errors()).isEmpty();
+
+            pauseAJobInTheLiveView(browser);
         }
+    }
+
+    private static void pauseAJobInTheLiveView(Browser browser) throws Exception {
+        LiveView view = LiveView.open(browser, browser.evaluate("document.getElementById('live-view').href"));
+        view.click("#jobs tbody tr:first-child", "");
+        view.click("#job", "Pause");
+        view.click("dialog", "Pause");
+        view.awaitText("#job", "Paused");
     }
 
     /** The settlements may be newer than what the page knows of the nodes. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.effect.Failover;
 import io.omnipaxos.internal.dashboard.DashboardDataController;
+import io.omnipaxos.internal.dashboard.PageActions;
 import io.omnipaxos.internal.overview.Reply;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.actuate.BallotDescription;
@@ -60,6 +61,8 @@ class LiveViewPageTests {
 
     private static volatile NodeDescription node;
     private static volatile int status;
+    private static volatile boolean direct;
+    private static volatile String endpoint;
 
     @AutoClose
     private static Browser browser;
@@ -75,11 +78,27 @@ class LiveViewPageTests {
 
         @Bean
         DashboardDataController.ForServlet data() {
-            return new DashboardDataController.ForServlet(LiveViewPageTests::read, (action, fields) -> {
-                ACTIONS.add(action + " " + new TreeMap<>(fields));
-                return ResponseEntity.accepted()
-                        .body(new ActionDescription(action, "CONTINUES", "slow " + MARKUP, null, null, null));
-            });
+            return new DashboardDataController.ForServlet(LiveViewPageTests::read, new RecordedActions());
+        }
+    }
+
+    static class RecordedActions implements PageActions {
+
+        @Override
+        public ResponseEntity<ActionDescription> perform(String action, Map<String, String> fields) {
+            ACTIONS.add(action + " " + new TreeMap<>(fields));
+            return ResponseEntity.accepted()
+                    .body(new ActionDescription(action, "CONTINUES", "slow " + MARKUP, null, null, null));
+        }
+
+        @Override
+        public boolean isDirect() {
+            return direct;
+        }
+
+        @Override
+        public String endpointUrl() {
+            return endpoint;
         }
     }
 
@@ -100,6 +119,8 @@ class LiveViewPageTests {
         sections = (ObjectNode) JsonMapper.shared().readTree(json.replace("MARKUP", MARKUP));
         node = node(2, "http://127.0.0.1:1/app");
         status = 200;
+        direct = true;
+        endpoint = null;
         ACTIONS.clear();
         expectedErrors = browser.errors().size();
         browser.resize(1366, 768);
@@ -242,6 +263,31 @@ class LiveViewPageTests {
             openTab(tab);
             assertThat(view.count("button")).as(tab).isZero();
         }
+    }
+
+    @Test
+    void withoutARouteToTheEndpointThePageNamesTheOptIn() throws Exception {
+        direct = false;
+        visit("#job?job=billing");
+
+        view.awaitText("#history", "Failed");
+        assertThat(view.text("#source")).contains("read-only", "omnipaxos.dashboard.direct-actions");
+        assertThat(view.count("button")).isZero();
+    }
+
+    @Test
+    void anActionThatCannotReachTheEndpointNamesTheOptIn() throws Exception {
+        direct = false;
+        endpoint = "../blocked";
+        visit("#job?job=billing");
+
+        view.click("#job", "Pause");
+        view.click("dialog", "Pause");
+
+        view.awaitText("#outcome", "HTTP 404", "omnipaxos.dashboard.direct-actions");
+        assertThat(ACTIONS).isEmpty();
+        view.eventually(() -> assertThat(browser.errors()).last().asString().contains("/app/blocked"));
+        expectedErrors++;
     }
 
     @Test
