@@ -6,6 +6,7 @@ import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import io.omnipaxos.coordination.SessionWorkload;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.node.NodeEvent;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -52,7 +53,7 @@ public final class DatabaseSimulation {
         LongStream seeds = LongStream.range(from, from + count);
         (threads > 1 ? seeds.parallel() : seeds)
                 .mapToObj(seed -> new DatabaseSimulation(seed, sessions)
-                        .violations().stream().findFirst().map(first -> "seed " + seed + ": " + first))
+                        .firstViolation().map(first -> "seed " + seed + ": " + first))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .ifPresent(found -> {
@@ -60,7 +61,16 @@ public final class DatabaseSimulation {
                 });
     }
 
-    private List<String> violations() {
+    private Optional<String> firstViolation() {
+        try {
+            run();
+        } catch (RuntimeException failure) {
+            cluster.violations.add(failure + " in " + Arrays.toString(failure.getStackTrace()));
+        }
+        return cluster.violations.stream().findFirst();
+    }
+
+    private void run() {
         cluster.faultRate = random.nextDouble(0.06);
         cluster.snapshotEntries = 1 << random.nextInt(1, 7);
         for (int left = random.nextInt(1, 5); left > 0; left--) {
@@ -92,7 +102,6 @@ public final class DatabaseSimulation {
             case 7 -> checkSharedOutage();
             default -> {}
         }
-        return cluster.violations;
     }
 
     private Instance start() {

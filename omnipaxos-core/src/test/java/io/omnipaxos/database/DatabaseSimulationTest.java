@@ -39,14 +39,16 @@ class DatabaseSimulationTest {
 
     @Test
     @Tag("share")
+    @Tag("seeded")
     void randomScenariosAreSafeAndRecover() {
-        assertThatNoException().isThrownBy(() -> DatabaseSimulation.run(Long.getLong("from", 0), Share.of(1000), 1));
+        assertThatNoException().isThrownBy(() -> DatabaseSimulation.run(Share.from(0), Share.of(1000), 1));
     }
 
     @Test
     @Tag("long")
+    @Tag("seeded")
     void manyRandomScenariosAreSafeAndRecover() {
-        assertThatNoException().isThrownBy(() -> DatabaseSimulation.run(1000, 10_000, 2));
+        assertThatNoException().isThrownBy(() -> DatabaseSimulation.run(Share.from(0) + 1000, 10_000, 2));
     }
 
     @ParameterizedTest

@@ -13,9 +13,10 @@ class LockSimulationTest {
 
     @Test
     @Tag("share")
+    @Tag("seeded")
     void randomScenariosAreSafeAndLeaveNothing() {
         assertThatNoException()
                 .isThrownBy(() ->
-                        LockSimulation.run(Long.getLong("from", 0), Share.of(600), Integer.getInteger("threads", 1)));
+                        LockSimulation.run(Share.from(0), Share.of(600), Integer.getInteger("threads", 1)));
     }
 }

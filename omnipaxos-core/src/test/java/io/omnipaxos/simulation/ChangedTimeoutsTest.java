@@ -3,6 +3,7 @@ package io.omnipaxos.simulation;
 import static io.omnipaxos.simulation.Clusters.perform;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.Share;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.simulation.SimulationSettings.Disks;
 import java.time.Duration;
@@ -38,13 +39,13 @@ class ChangedTimeoutsTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
+    @Tag("seeded")
     void randomChangesBreakNothing(ElectionAlgorithm election) {
-        LongStream.iterate(1_000_000, seed -> seed + 1)
+        LongStream seeds = LongStream.iterate(Share.from(1_000_000), seed -> seed + 1)
                 .filter(RandomTimeouts::isFor)
-                .limit(Long.getLong("plans", 5))
-                .forEach(seed -> assertThat(
+                .limit(Long.getLong("plans", 5));
+        Share.forEachSeed(seeds, seed -> assertThat(
                                 Scenario.random(seed).withElection(election).violation())
-                        .as("seed %d", seed)
                         .isNull());
     }
 

@@ -64,8 +64,9 @@ class ChaosElectionTest {
 
     /** Amid the faults of random scenarios, whose safety is checked all the time; nobody asks for liveness. */
     @Test
+    @Tag("seeded")
     void anElectionThatStandsWithoutLeaveBreaksNothing() {
-        Report total = LongStream.range(0, SEEDS)
+        Report total = Share.seeds(0, SEEDS)
                 .parallel()
                 .mapToObj(ChaosElectionTest::standWithoutLeave)
                 .reduce(Report.NONE, Report::plus);
@@ -88,7 +89,7 @@ class ChaosElectionTest {
             simulation.run(timeouts(25));
             simulation.checkNodes();
             simulation.invariants().checkLinearizable(simulation.clients().history());
-        } catch (Violation broken) {
+        } catch (Violation | RuntimeException broken) {
             throw new AssertionError("seed " + seed, broken);
         }
         return simulation.report();

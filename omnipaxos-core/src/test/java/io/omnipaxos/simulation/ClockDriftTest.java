@@ -21,12 +21,12 @@ class ClockDriftTest {
     private static final double FAR_BEYOND = 0.4;
 
     @Test
+    @Tag("seeded")
     void withinTheBoundThereAreNeverTwoLeases() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             assertThat(violation(seed, SimulationSettings.CONFIGURED_DRIFT))
-                    .as("seed %d", seed)
                     .isNull();
-        }
+        });
     }
 
     /** The check can fail, so that its silence everywhere else says something. */

@@ -26,8 +26,9 @@ class ColdStartTest {
     private static final long SEEDS = Share.of(100);
 
     @Test
+    @Tag("seeded")
     void whoStartsTogetherElectsTheHighestPriorityAndOnce() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             long preferred = 1 + seed % 5;
             Simulation simulation = new Simulation(
                     SimulationSettings.of(seed, 5),
@@ -39,26 +40,28 @@ class ColdStartTest {
                                 .build();
                     });
             simulation.nodes().forEach(node -> perform(simulation, ActionKind.START, node.pid()));
-            assertElectsOnce(simulation, preferred, seed);
-        }
+            assertElectsOnce(simulation, preferred);
+        });
     }
 
     @Test
+    @Tag("seeded")
     void withoutPrioritiesItIsTheHighestPid() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = new Simulation(SimulationSettings.of(seed, 5));
             simulation.nodes().forEach(node -> perform(simulation, ActionKind.START, node.pid()));
-            assertElectsOnce(simulation, 5, seed);
-        }
+            assertElectsOnce(simulation, 5);
+        });
     }
 
     /** Who comes late may find others that have elected without it. */
     @Test
+    @Tag("seeded")
     void whoStartsWithinATickElectsSomebodyAndOnce() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = new Simulation(SimulationSettings.of(seed, 5)).startAll();
-            assertElectsOnce(simulation, runUntilLeader(simulation, 3).pid(), seed);
-        }
+            assertElectsOnce(simulation, runUntilLeader(simulation, 3).pid());
+        });
     }
 
     /** With these seeds, two nodes want the first ballot within the time of one sync. */
@@ -80,13 +83,14 @@ class ColdStartTest {
         }
         simulation.schedule(plan);
 
-        assertElectsOnce(simulation, runUntilLeader(simulation, 4).pid(), seed);
+        assertElectsOnce(simulation, runUntilLeader(simulation, 4).pid());
     }
 
     /** Node 5 leads, and loses all but node 2 and a new one that reaches nobody else, which cannot promise anything yet. */
     @Test
+    @Tag("seeded")
     void whoMayNotPromiseYetKeepsNoLeaderInOffice() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = new Simulation(SimulationSettings.of(seed, 5));
             LongStream.of(2, 3, 4).forEach(pid -> perform(simulation, ActionKind.CUT_BOTH, 1, pid));
             LongStream.of(2, 3, 4, 5).forEach(pid -> perform(simulation, ActionKind.START, pid));
@@ -98,14 +102,14 @@ class ColdStartTest {
             perform(simulation, ActionKind.CUT_BOTH, 5, 3);
             perform(simulation, ActionKind.CUT_BOTH, 5, 4);
             simulation.runUntil(() -> !first.isLeader(), timeouts(3));
-            assertThat(runUntilLeader(simulation, 4)).as("seed %d", seed).isNotSameAs(first);
-        }
+            assertThat(runUntilLeader(simulation, 4)).isNotSameAs(first);
+        });
     }
 
-    private static void assertElectsOnce(Simulation simulation, long expected, long seed) {
+    private static void assertElectsOnce(Simulation simulation, long expected) {
         SimulatedNode leader = runUntilLeader(simulation, 3);
-        assertThat(leader.pid()).as("seed %d", seed).isEqualTo(expected);
+        assertThat(leader.pid()).isEqualTo(expected);
         simulation.runWhile(leader::isLeader, timeouts(20));
-        assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
+        assertThat(simulation.leaderships()).isEqualTo(1);
     }
 }

@@ -4,6 +4,8 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import java.time.Duration;
@@ -35,8 +37,9 @@ class DiskStallTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("seeded")
     void stallsOfThreeSecondsCostNoLease(Stalled stalled) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed, seed % 2 == 0 ? 3 : 5);
             SimulatedNode leader = Clusters.leader(simulation);
             for (int stall = 0; stall < 3; stall++) {
@@ -50,15 +53,16 @@ class DiskStallTest {
             }
             simulation.runWhile(leader::isLeader, timeouts(4));
 
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
+            assertThat(simulation.leaderships()).isEqualTo(1);
             Clusters.assertEverybodyHasEverything(simulation, 1);
             simulation.checkNodes();
-        }
+        });
     }
 
     @Test
+    @Tag("seeded")
     void aLeaderWhoseDiskStaysStalledHandsOverToANodeWithAWorkingDisk() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed, 5);
             SimulatedNode leader = Clusters.leader(simulation);
             SimulatedNode follower = Clusters.others(simulation, leader).get(3);
@@ -69,19 +73,20 @@ class DiskStallTest {
             SimulatedNode successor = Clusters.runUntilLeader(simulation, 0.3);
             simulation.runWhile(successor::isLeader, timeouts(20));
 
-            assertThat(successor).as("seed %d", seed).isNotIn(leader, follower);
+            assertThat(successor).isNotIn(leader, follower);
             assertThat(leader.node().status().withoutVote()).contains("has waited for its storage");
             assertThat(leader.node().clusterStatus().advice())
                     .contains("Check its volume")
                     .doesNotContain("survivor");
             simulation.runWhile(successor::isLeader, timeouts(20));
             Clusters.assertEverybodyHasEverything(simulation, 1);
-        }
+        });
     }
 
     @Test
+    @Tag("seeded")
     void theLeaseEndsIfAllDisksStayStalledAndALeaderReturnsWithThem() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed, seed % 2 == 0 ? 3 : 1);
             SimulatedNode leader = Clusters.leader(simulation);
             stall(simulation, List.copyOf(simulation.nodes()), 10_000);
@@ -91,7 +96,7 @@ class DiskStallTest {
             simulation.runWhile(() -> simulation.leaders().isEmpty(), timeouts(7.5));
 
             SimulatedNode unused = Clusters.runUntilLeader(simulation, 5);
-        }
+        });
     }
 
     @Test
@@ -112,8 +117,9 @@ class DiskStallTest {
     }
 
     @Test
+    @Tag("seeded")
     void revocationsAndTimeoutsDoNotWaitForAStalledPromise() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Set<Long> elected = new TreeSet<>();
             Simulation simulation = recordingElected(seed, elected);
             SimulatedNode former = Clusters.leader(simulation);
@@ -123,13 +129,13 @@ class DiskStallTest {
 
             perform(simulation, ActionKind.RESUME, former.pid());
             simulation.run(timeouts(0.5));
-            assertThat(elected).as("seed %d", seed).hasSize(1).doesNotContain(former.pid());
+            assertThat(elected).hasSize(1).doesNotContain(former.pid());
 
             List<CompletableFuture<?>> requests =
                     List.of(former.node().readBarrier(), former.node().append(new byte[1]));
             simulation.run(timeouts(10.5));
-            assertThat(requests).as("seed %d", seed).allMatch(CompletableFuture::isCompletedExceptionally);
-        }
+            assertThat(requests).allMatch(CompletableFuture::isCompletedExceptionally);
+        });
     }
 
     private static Simulation recordingElected(long seed, Set<Long> elected) {

@@ -5,9 +5,13 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicLong;
+import io.omnipaxos.Share;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @QuietNodes
 @Tag("long")
+@Tag("seeded")
 class DisturbanceTest {
 
     private static final boolean IS_MEASURED = Long.getLong("seeds") != null;
@@ -94,10 +99,10 @@ class DisturbanceTest {
     @EnumSource
     void aLeaderThatNothingIsWrongWithIsLeftAlone(Disturbance disturbance) {
         for (int size : new int[] {3, 5}) {
-            long changes = 0;
-            long moments = 0;
-            long leaderless = 0;
-            for (long seed = 0; seed < SEEDS; seed++) {
+            Map<Long, Long> changes = new TreeMap<>();
+            AtomicLong moments = new AtomicLong();
+            AtomicLong leaderless = new AtomicLong();
+            Share.forEachSeed(SEEDS, seed -> {
                 SplittableRandom random = new SplittableRandom(seed);
                 Simulation simulation =
                         new Simulation(SimulationSettings.of(seed, size).withLink(disturbance.link));
@@ -109,14 +114,14 @@ class DisturbanceTest {
                 while (simulation.now().compareTo(end) < 0) {
                     List<SimulatedNode> leaders = simulation.leaders();
                     leader = leaders.isEmpty() ? leader : leaders.get(0);
-                    moments++;
-                    leaderless += leaders.isEmpty() ? 1 : 0;
+                    moments.incrementAndGet();
+                    leaderless.addAndGet(leaders.isEmpty() ? 1 : 0);
                     disturbance.happen(simulation, leader, random);
                     simulation.run(timeouts(STEP));
                 }
-                changes += simulation.leaderships() - before;
-            }
-            double each = (double) changes / SEEDS;
+                changes.put(seed, simulation.leaderships() - before);
+            });
+            double each = changes.values().stream().mapToLong(Long::longValue).average().orElseThrow();
             if (IS_MEASURED) {
                 System.out.printf(
                         Locale.ROOT,
@@ -124,9 +129,9 @@ class DisturbanceTest {
                         disturbance.label,
                         size,
                         each,
-                        100.0 * leaderless / moments);
+                        100.0 * leaderless.get() / moments.get());
             }
-            assertThat(each).as("changes among %d nodes", size).isLessThanOrEqualTo(disturbance.mostChanges);
+            assertThat(each).as("changes among %d nodes, by seed: %s", size, changes).isLessThanOrEqualTo(disturbance.mostChanges);
         }
     }
 }

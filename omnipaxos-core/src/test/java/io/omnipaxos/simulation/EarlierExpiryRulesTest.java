@@ -2,6 +2,7 @@ package io.omnipaxos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.Share;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuietNodes
 class EarlierExpiryRulesTest {
 
-    private static final long FROM = Long.getLong("from", 20_000);
+    private static final long FROM = Share.from(20_000);
     private static final long SEEDS = Long.getLong("seeds", 100);
 
     private static final String[] EDITS = {
@@ -53,6 +54,7 @@ class EarlierExpiryRulesTest {
                 "database.DatabaseSimulation",
                 "database.DatabaseSimulation$WithSessions"
             })
+    @Tag("seeded")
     void breakNothingBesideNodesThatResume(String simulator, @TempDir Path directory) {
         Mutant mixed = Mutant.of("0.4.0", simulator, EDITS, directory);
 

@@ -175,14 +175,15 @@ class FeatureLevelTest {
         assertThat(features(1).message()).isNull();
     }
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("features.seeds", Share.of(40)));
+    private static LongStream seeds() {
+        return Share.seeds(1, Long.getLong("features.seeds", Share.of(40)));
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Test
     @Tag("share")
-    void randomUpdatesAndRollbacksNeverDiverge(long seed) {
+    @Tag("seeded")
+    void randomUpdatesAndRollbacksNeverDiverge() {
+        Share.forEachSeed(seeds(), seed -> {
         SplittableRandom random = new SplittableRandom(seed);
         cluster = new MixedCluster(seed);
         start(3, 3, random.nextInt(1, 3));
@@ -216,6 +217,7 @@ class FeatureLevelTest {
                         .matches("(<" + service + ":[0-9]+>)*");
             }
         }
+        });
     }
 
     private void start(int... supportedLevels) {

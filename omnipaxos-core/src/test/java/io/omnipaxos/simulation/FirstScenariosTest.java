@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The first seeds of each simulation. {@link RandomScenariosTest} continues after them. */
+/**
+ * The first seeds of each simulation. {@link RandomScenariosTest} continues after them. With {@code -Dfrom=}, that class and
+ * {@link RandomSessionsTest} include the same seeds, so only the operator scenarios have the tag {@code seeded}.
+ */
 @QuietNodes
 @Tag("share")
 class FirstScenariosTest {
@@ -22,9 +25,10 @@ class FirstScenariosTest {
     private static final long SESSION_SEEDS = Share.of(30);
 
     @Test
+    @Tag("seeded")
     void operatorScenariosEndWithOneHealthyCluster() {
         Report report = Simulator.run(
-                Scenario.FIRST_OPERATOR_SEED,
+                Scenario.FIRST_OPERATOR_SEED + Share.from(0),
                 Share.of(600),
                 Runtime.getRuntime().availableProcessors());
 
@@ -35,15 +39,15 @@ class FirstScenariosTest {
     void namesAndLocksKeepTheirGuarantees() {
         int threads = Runtime.getRuntime().availableProcessors();
 
-        assertThat(SessionSimulation.run(0, SESSION_SEEDS, threads)).isGreaterThan(SESSION_SEEDS);
-        DatabaseSimulation.WithSessions.run(0, SESSION_SEEDS, threads);
+        assertThat(SessionSimulation.run(Share.from(0), SESSION_SEEDS, threads)).isGreaterThan(SESSION_SEEDS);
+        DatabaseSimulation.WithSessions.run(Share.from(0), SESSION_SEEDS, threads);
     }
 
     @ParameterizedTest
     @EnumSource
     void noSeedBreaksItAndEachRecovers(ElectionAlgorithm election) {
         long seeds = Share.of(election == ElectionAlgorithm.BALLOT ? SEEDS : SEEDS_OF_OTHERS);
-        Report report = Simulator.run(0, seeds, Runtime.getRuntime().availableProcessors(), election);
+        Report report = Simulator.run(Share.from(0), seeds, Runtime.getRuntime().availableProcessors(), election);
         System.out.println("random scenarios, " + election.title() + ": " + report);
     }
 }

@@ -8,6 +8,8 @@ import static io.omnipaxos.simulation.Clusters.runUntilLeader;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.cluster.Quorums;
 import org.junit.jupiter.api.Test;
 
@@ -18,8 +20,9 @@ class FlexibleQuorumsTest {
     private static final int SEEDS = 20;
 
     @Test
+    @Tag("seeded")
     void withFourFollowersDeadTheLeaderKeepsItsLeaseAndDecides() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed);
             SimulatedNode leader = leader(simulation);
             crashFollowers(simulation, leader, 4);
@@ -30,10 +33,9 @@ class FlexibleQuorumsTest {
             put(simulation, 1);
             simulation.run(timeouts(1));
             assertThat(simulation.invariants().decidedEntries())
-                    .as("seed %d", seed)
                     .isEqualTo(decided + 1);
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
-        }
+            assertThat(simulation.leaderships()).isEqualTo(1);
+        });
     }
 
     /** It needs three nodes to go on, and a successor five to be elected. */
@@ -66,15 +68,16 @@ class FlexibleQuorumsTest {
     }
 
     @Test
+    @Tag("seeded")
     void fourNodesElectNobodyAndAFifthThatReturnsIsEnough() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed);
             SimulatedNode leader = leader(simulation);
             perform(simulation, ActionKind.CRASH, leader.pid());
             crashFollowers(simulation, leader, 2);
             simulation.run(timeouts(30));
-            assertThat(simulation.leaders()).as("seed %d", seed).isEmpty();
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
+            assertThat(simulation.leaders()).isEmpty();
+            assertThat(simulation.leaderships()).isEqualTo(1);
 
             perform(simulation, ActionKind.START, leader.pid());
 
@@ -86,14 +89,14 @@ class FlexibleQuorumsTest {
             put(simulation, 1);
             simulation.run(timeouts(1));
             assertThat(simulation.invariants().decidedEntries())
-                    .as("seed %d", seed)
                     .isEqualTo(decided + 1);
-        }
+        });
     }
 
     @Test
+    @Tag("seeded")
     void followersThatReturnToALivingLeaderCatchUpWithoutAChange() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed);
             SimulatedNode leader = leader(simulation);
             crashFollowers(simulation, leader, 4);
@@ -106,8 +109,8 @@ class FlexibleQuorumsTest {
             simulation.runWhile(leader::isLeader, timeouts(6));
 
             Clusters.assertEverybodyHasEverything(simulation, 1);
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
-        }
+            assertThat(simulation.leaderships()).isEqualTo(1);
+        });
     }
 
     private static Simulation settled(long seed) {

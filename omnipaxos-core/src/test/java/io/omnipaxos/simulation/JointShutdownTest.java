@@ -3,6 +3,8 @@ package io.omnipaxos.simulation;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.lock.FencedLock;
@@ -30,13 +32,14 @@ class JointShutdownTest {
     private Simulation simulation;
     private List<Long> pids;
 
-    static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("shutdown.seeds", 24));
+    private static LongStream seeds() {
+        return Share.seeds(0, Long.getLong("shutdown.seeds", 24));
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void namedWorkCanWriteUntilItEnds(long seed) {
+    @Test
+    @Tag("seeded")
+    void namedWorkCanWriteUntilItEnds() {
+        Share.forEachSeed(seeds(), seed -> {
         long holder = start(seed, seed % 4 == 0 ? 5 : 3);
         Leadership name = cluster.name(holder, NAME);
         Admission work = name.admit();
@@ -48,11 +51,13 @@ class JointShutdownTest {
         probe.release();
 
         simulation.runUntil(this::allAreDown, timeouts(2));
+        });
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void workUnderALockCanWriteUntilItEnds(long seed) {
+    @Test
+    @Tag("seeded")
+    void workUnderALockCanWriteUntilItEnds() {
+        Share.forEachSeed(seeds(), seed -> {
         long other = start(seed, 3) % 3 + 1;
         FencedLock lock = lock(other);
         cluster.usesNode = pid -> pid == other;
@@ -63,6 +68,7 @@ class JointShutdownTest {
         cluster.usesNode = pid -> false;
 
         simulation.runUntil(this::allAreDown, timeouts(2));
+        });
     }
 
     @Test

@@ -5,6 +5,7 @@ import static io.omnipaxos.simulation.Clusters.put;
 import static io.omnipaxos.simulation.Clusters.runUntilLeader;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
+import java.util.stream.LongStream;
 import io.omnipaxos.Share;
 import io.omnipaxos.cluster.Quorums;
 import java.time.Duration;
@@ -36,11 +37,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 @QuietNodes
+@Tag("seeded")
 class LivenessTest {
 
     private static final boolean IS_MEASURED = Long.getLong("seeds") != null;
     private static final long SEEDS = Share.of(4);
-    private static final long FIRST = Long.getLong("seed", 0);
+    private static final long FIRST = Long.getLong("seed", Share.from(0));
     private static final long END = Long.getLong("seed") == null ? FIRST + SEEDS : FIRST + 1;
 
     /** Continuous work: so often whoever may act as leader is asked to append. */
@@ -188,13 +190,7 @@ class LivenessTest {
     @MethodSource("cases")
     void aFaultCostsNoMoreThanItMust(Case row) {
         List<Measured> all = new ArrayList<>();
-        for (long seed = FIRST; seed < END; seed++) {
-            try {
-                all.add(new Run(row, seed).measure());
-            } catch (AssertionError | RuntimeException failure) {
-                throw new AssertionError("seed " + seed + " of " + row + ": " + failure.getMessage(), failure);
-            }
-        }
+        Share.forEachSeed(LongStream.range(FIRST, END), seed -> all.add(new Run(row, seed).measure()));
         if (IS_MEASURED) {
             System.out.println(line(row, all));
         }
@@ -340,7 +336,7 @@ class LivenessTest {
 
         private void check(boolean holds, String otherwise) {
             if (!holds) {
-                throw new AssertionError(otherwise + simulation.describe());
+                throw new AssertionError(row + ": " + otherwise + simulation.describe());
             }
         }
     }

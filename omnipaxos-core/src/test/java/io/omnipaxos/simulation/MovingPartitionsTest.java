@@ -2,12 +2,14 @@ package io.omnipaxos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.Share;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Partial partitions that move, so that a node stands while others decide in a higher ballot, and learns of it. */
 @QuietNodes
 @Tag("long")
+@Tag("seeded")
 class MovingPartitionsTest {
 
     private static final int VARIATIONS = Integer.getInteger("variations", 20);
@@ -166,10 +168,6 @@ class MovingPartitionsTest {
     private static void assertNothingBreaks(String plan) {
         Scenario scenario = Scenario.parse(plan);
         assertThat(scenario.violation()).isNull();
-        for (long number = 0; number < VARIATIONS; number++) {
-            assertThat(Variation.of(scenario, number).violation())
-                    .as("variation %d", number)
-                    .isNull();
-        }
+        Share.forEachSeed(VARIATIONS, seed -> assertThat(Variation.of(scenario, seed).violation()).isNull());
     }
 }

@@ -7,6 +7,8 @@ import static io.omnipaxos.simulation.Clusters.runUntilLeader;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.time.Duration;
@@ -23,19 +25,22 @@ class OrderlyStopTest {
     private static final int LONGEST_MILLIS = 30;
 
     @Test
+    @Tag("seeded")
     void itCostsNoElectionWheneverTheSuccessorIsStopped() {
-        for (int millis = 0; millis <= LONGEST_MILLIS; millis++) {
-            Simulation simulation = Clusters.settled(new Simulation(SimulationSettings.of(millis, 5)));
+        Share.forEachSeed(LONGEST_MILLIS + 1, seed -> {
+            int millis = (int) (seed % (LONGEST_MILLIS + 1));
+            Simulation simulation = Clusters.settled(new Simulation(SimulationSettings.of(seed, 5)));
 
             assertThat(leaderlessAfterTwoStops(simulation, millis))
                     .as("stopped after %d ms", millis)
                     .isLessThan(0.5);
-        }
+        });
     }
 
     @Test
+    @Tag("seeded")
     void aFollowerThatStopsRightAfterAnElectionWaitsForNewsOfTheLeadersDrain() {
-        for (long seed = 0; seed < 20; seed++) {
+        Share.forEachSeed(20, seed -> {
             Simulation simulation =
                     new Simulation(SimulationSettings.of(seed, 3).withDrain(timeouts(20))).startAll();
             SimulatedNode leader = runUntilLeader(simulation, 5);
@@ -46,37 +51,40 @@ class OrderlyStopTest {
             CompletableFuture<Void> drained = follower.leaderDrained();
             simulation.run(timeouts(0.3));
 
-            assertThat(drained).as("seed %d", seed).isNotDone();
-        }
+            assertThat(drained).isNotDone();
+        });
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("seeded")
     void aTransferUnderLoadReachesEitherFollowerWithoutAnElection(ElectionAlgorithm election) {
-        for (int seed = 0; seed < 16; seed++) {
+        Share.forEachSeed(16, seed -> {
             Simulation simulation = Clusters.settled(new Simulation(
                     SimulationSettings.of(seed, 3).withElection(election).withLink(LinkConditions.latency(100_000))));
             SimulatedNode leader = Clusters.leader(simulation);
-            SimulatedNode successor = Clusters.others(simulation, leader).get(seed % 2);
-            for (int command = 0; command < 40 + seed; command++) {
+            SimulatedNode successor = Clusters.others(simulation, leader).get((int) (seed % 2));
+            for (int command = 0; command < 40 + seed % 16; command++) {
                 simulation.run(Duration.ofNanos(600_000));
                 Clusters.put(simulation, 1);
             }
-            simulation.run(Duration.ofNanos(seed * 30_000L));
+            simulation.run(Duration.ofNanos(seed % 16 * 30_000));
 
             perform(simulation, ActionKind.TRANSFER, leader.pid(), successor.pid());
             simulation.run(timeouts(0.1));
 
-            assertThat(simulation.leaders()).as("seed %d", seed).containsExactly(successor);
-        }
+            assertThat(simulation.leaders()).containsExactly(successor);
+        });
     }
 
     /** Its web server answers requests that are under way, for longer than this takes. */
     @Test
+    @Tag("seeded")
     void aSuccessorWhoseApplicationTakesLongToStopDoesNotHoldLeadershipMeanwhile() {
-        for (int millis = 0; millis <= LONGEST_MILLIS; millis++) {
+        Share.forEachSeed(LONGEST_MILLIS + 1, seed -> {
+            int millis = (int) (seed % (LONGEST_MILLIS + 1));
             Simulation simulation = Clusters.settled(new Simulation(
-                    SimulationSettings.of(millis, 5),
+                    SimulationSettings.of(seed, 5),
                     ElectionAlgorithm.BALLOT,
                     OrderlyStopTest::slowToStop,
                     Simulation.NodeTuning.NONE));
@@ -84,13 +92,14 @@ class OrderlyStopTest {
             assertThat(leaderlessAfterTwoStops(simulation, millis))
                     .as("stopped after %d ms", millis)
                     .isLessThan(0.5);
-        }
+        });
     }
 
     /** It finds the request to take over only when it goes on. */
     @Test
+    @Tag("seeded")
     void aSuccessorThatWasPausedDeposesNobody() {
-        for (long seed = 0; seed < 10; seed++) {
+        Share.forEachSeed(10, seed -> {
             Simulation simulation = Clusters.settled(new Simulation(SimulationSettings.of(seed, 5)));
             SimulatedNode first = leader(simulation);
             long successor = first.pid() == 5 ? 4 : 5;
@@ -105,7 +114,7 @@ class OrderlyStopTest {
             perform(simulation, ActionKind.RESUME, successor);
 
             simulation.runWhile(next::isLeader, timeouts(10));
-        }
+        });
     }
 
     private static SimulatedApplication slowToStop(SimulatedProcess process) {

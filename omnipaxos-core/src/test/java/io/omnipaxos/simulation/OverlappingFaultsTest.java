@@ -5,6 +5,9 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -46,16 +49,19 @@ class OverlappingFaultsTest {
     }
 
     @Test
+    @Tag("seeded")
     void randomFaultsStayWithinTheBound() {
-        double[] times = LongStream.range(0, Long.getLong("seeds", 50))
-                .mapToDouble(OverlappingFaultsTest::run)
-                .sorted()
-                .toArray();
+        DoubleStream.Builder measured = DoubleStream.builder();
+        Share.forEachSeed(Long.getLong("seeds", 50), seed -> {
+            double time = run(seed);
+            assertThat(time).isLessThan(BOUND);
+            measured.add(time);
+        });
+        double[] times = measured.build().sorted().toArray();
 
         System.out.printf(
                 "overlapping faults: %d runs, p99 %.2f, max %.2f election timeouts%n",
                 times.length, times[times.length * 99 / 100], times[times.length - 1]);
-        assertThat(times[times.length - 1]).isLessThan(BOUND);
     }
 
     private static double run(long seed) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.simulation;
 
+import io.omnipaxos.Share;
 import io.omnipaxos.node.ElectionAlgorithm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 @QuietNodes
+@Tag("seeded")
 class RandomScenariosTest {
 
     /** Of the election that nodes use unless told otherwise. */
@@ -33,7 +35,7 @@ class RandomScenariosTest {
         long start = System.nanoTime();
         try {
             Report report = Simulator.run(
-                    seed == null ? Long.getLong("from", FirstScenariosTest.SEEDS) : seed, count, THREADS, election);
+                    seed == null ? Share.from(FirstScenariosTest.SEEDS) : seed, count, THREADS, election);
             double seconds = (System.nanoTime() - start) / 1e9;
             System.out.printf(
                     "random scenarios, %s: %s; %.0f s, %.0f seeds/s%n",

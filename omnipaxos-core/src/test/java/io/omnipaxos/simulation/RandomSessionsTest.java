@@ -2,6 +2,7 @@ package io.omnipaxos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.Share;
 import io.omnipaxos.database.DatabaseSimulation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,9 +27,10 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 @QuietNodes
+@Tag("seeded")
 class RandomSessionsTest {
 
-    private static final long FROM = Long.getLong("from", 0);
+    private static final long FROM = Share.from(0);
     private static final long SEEDS = Long.getLong("seeds", 500);
     private static final int THREADS =
             Integer.getInteger("threads", Runtime.getRuntime().availableProcessors());

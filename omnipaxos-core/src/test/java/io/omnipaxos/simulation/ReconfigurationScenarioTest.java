@@ -10,6 +10,7 @@ import static io.omnipaxos.simulation.Clusters.runUntilLeader;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.Share;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.node.NodeStatus.Phase;
@@ -73,22 +74,21 @@ class ReconfigurationScenarioTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("seeded")
     void undisturbedTheNextConfigurationLeadsSoon(Change change) {
-        double longest = 0;
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed, change);
             Duration start = simulation.now();
             reconfigure(simulation, change);
             propose(simulation, 3);
             untilLed(simulation, 2);
-            longest = Math.max(longest, inTimeouts(simulation.now().minus(start)));
+            assertThat(inTimeouts(simulation.now().minus(start))).as("nobody waits for an election").isLessThan(0.5);
 
             propose(simulation, 3);
             simulation.run(timeouts(3));
 
             assertEverybodyHasEverything(simulation, 2);
-        }
-        assertThat(longest).as("nobody waits for an election").isLessThan(0.5);
+        });
     }
 
     @ParameterizedTest
@@ -183,8 +183,9 @@ class ReconfigurationScenarioTest {
     }
 
     @Test
+    @Tag("seeded")
     void whoWasToLeadFirstButWasAwayDisturbsNobodyWhenItIsBack() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed, Change.SAME);
             reconfigure(simulation, Change.SAME);
             // The leader has written the end of the configuration, and sent it to the others.
@@ -204,7 +205,7 @@ class ReconfigurationScenarioTest {
 
             assertThat(simulation.leaderships()).isEqualTo(leaderships);
             assertEverybodyHasEverything(simulation, 2);
-        }
+        });
     }
 
     @Test
@@ -261,8 +262,9 @@ class ReconfigurationScenarioTest {
     }
 
     @Test
+    @Tag("seeded")
     void whatWasAcknowledgedWhileTheConfigurationEndedIsInTheLog() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             SimulationSettings settings = settings(seed, Change.REPLACE_ALL).withDrain(timeouts(1));
             Simulation simulation = settle(new Simulation(settings).startAll());
             long before = simulation.invariants().acknowledgedCount();
@@ -278,7 +280,7 @@ class ReconfigurationScenarioTest {
             // That nothing refused is decided, and everything decided was proposed, is checked on the way.
             assertThat(simulation.invariants().acknowledgedCount()).isGreaterThan(before + 3);
             assertEverybodyHasEverything(simulation, 2);
-        }
+        });
     }
 
     // the small words

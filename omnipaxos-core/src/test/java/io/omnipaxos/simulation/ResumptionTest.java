@@ -4,6 +4,8 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 import static io.omnipaxos.simulation.CoordinatedCluster.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
@@ -37,13 +39,14 @@ class ResumptionTest {
         return PIDS.stream().map(cluster::held).toList();
     }
 
-    static LongStream seeds() {
-        return LongStream.range(1, 9);
+    private static LongStream seeds() {
+        return Share.seeds(1, 8);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void lostQuorumMovesNoNameOrLock(long seed) {
+    @Test
+    @Tag("seeded")
+    void lostQuorumMovesNoNameOrLock() {
+        Share.forEachSeed(seeds(), seed -> {
         cluster = new CoordinatedCluster(seed).start(numbered(6));
         List<Map<String, Long>> before = held();
         FencedLock lock = cluster.await(cluster.node(2).locks().acquire("key", Duration.ZERO))
@@ -56,6 +59,7 @@ class ResumptionTest {
 
         assertThat(held()).isEqualTo(before);
         assertThat(lock.isHeld()).isTrue();
+        });
     }
 
     @ParameterizedTest
@@ -120,9 +124,10 @@ class ResumptionTest {
         assertThat(List.of(leadership.leaseState(token), lock.leaseState())).containsOnly(LeaseState.ENDED);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void leaderKeepsItsTokenIfNobodyHadAQuorum(long seed) {
+    @Test
+    @Tag("seeded")
+    void leaderKeepsItsTokenIfNobodyHadAQuorum() {
+        Share.forEachSeed(seeds(), seed -> {
         cluster = new CoordinatedCluster(seed).start();
         Leadership leadership = cluster.simulation.leaders().get(0).node().leadership();
         long token = leadership.call(own -> own);
@@ -131,5 +136,6 @@ class ResumptionTest {
         heal();
 
         assertThat(leadership.leaseState(token)).isEqualTo(LeaseState.HELD);
+        });
     }
 }

@@ -81,7 +81,7 @@ public final class SessionSimulation {
                 .map(seed -> {
                     try {
                         return new SessionSimulation(seed).run();
-                    } catch (Violation | RuntimeException thrown) {
+                    } catch (AssertionError | RuntimeException thrown) {
                         found.compareAndSet(null, new Violation("seed " + seed + ": " + thrown.getMessage(), thrown));
                         return 0;
                     }

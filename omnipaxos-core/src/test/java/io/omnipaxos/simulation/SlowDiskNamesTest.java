@@ -3,6 +3,8 @@ package io.omnipaxos.simulation;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.leadership.LeadershipListener;
 import java.time.Duration;
 import java.util.List;
@@ -24,14 +26,15 @@ class SlowDiskNamesTest {
 
     @ParameterizedTest
     @CsvSource({"false, 600", "false, 2600", "true, 600", "true, 2600"})
+    @Tag("seeded")
     void aSlowNodeHandsItsNamesOverUntilItsDiskRecovers(boolean leads, long syncMillis) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             start(seed);
             long slow = leads ? leader : follower;
             slowDown(slow, syncMillis);
 
             write(70);
-            assertThat(cluster.held(slow)).as("seed %d", seed).isEmpty();
+            assertThat(cluster.held(slow)).isEmpty();
             assertThat(cluster.assigned()).isEqualTo(NAMES.size());
             cluster.events.clear();
             cluster.simulation.run(Duration.ofMinutes(2));
@@ -40,22 +43,23 @@ class SlowDiskNamesTest {
 
             slowDown(slow, 1);
             cluster.simulation.run(Duration.ofMinutes(1));
-            assertThat(cluster.loads()).as("seed %d", seed).containsExactly(2, 2, 2);
-        }
+            assertThat(cluster.loads()).containsExactly(2, 2, 2);
+        });
     }
 
     @ParameterizedTest
     @CsvSource({"2, 1000", "3, 260", "3, 400", "3, 2000"})
+    @Tag("seeded")
     void nothingMovesIfEveryWriteQuorumNeedsASlowDisk(int disks, long syncMillis) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             start(seed);
             LongStream.rangeClosed(1, disks).forEach(pid -> slowDown(pid, syncMillis));
 
             write(80);
 
-            assertThat(cluster.events).as("seed %d", seed).isEmpty();
+            assertThat(cluster.events).isEmpty();
             assertThat(cluster.loads()).containsExactly(2, 2, 2);
-        }
+        });
     }
 
     @Test

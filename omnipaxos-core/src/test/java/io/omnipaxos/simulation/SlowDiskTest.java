@@ -4,6 +4,8 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.node.ElectionAlgorithm;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,51 +22,55 @@ class SlowDiskTest {
 
     @ParameterizedTest
     @ValueSource(longs = {300, 1000, 2600})
+    @Tag("seeded")
     void aSlowLeaderHandsOverOnceDespiteItsPriority(long syncMillis) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed, seed % 2 == 0 ? 3 : 5);
             SimulatedNode slow = Clusters.leader(simulation);
             slowDown(simulation, List.of(slow), syncMillis);
 
             write(simulation, 30);
-            assertThat(Clusters.leader(simulation)).as("seed %d", seed).isNotSameAs(slow);
+            assertThat(Clusters.leader(simulation)).isNotSameAs(slow);
             long acknowledged = simulation.report().acknowledged();
             write(simulation, 20);
 
             assertThat(simulation.report().acknowledged() - acknowledged).isGreaterThanOrEqualTo(50);
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(2);
-        }
+            assertThat(simulation.leaderships()).isEqualTo(2);
+        });
     }
 
     @ParameterizedTest
     @CsvSource({"1, 1000", "3, 150", "3, 400", "3, 1000", "3, 2000", "5, 1000"})
+    @Tag("seeded")
     void equallySlowDisksCostNoLeader(int nodes, long syncMillis) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed, nodes);
             slowDown(simulation, List.copyOf(simulation.nodes()), syncMillis);
 
             write(simulation, 120);
 
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
-        }
+            assertThat(simulation.leaderships()).isEqualTo(1);
+        });
     }
 
     @Test
+    @Tag("seeded")
     void aSlowLeaderStaysIfEveryWriteQuorumNeedsASlowDisk() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = settled(seed, 3);
             slowDown(simulation, List.of(simulation.node(PREFERRED), simulation.node(2)), 1000);
 
             write(simulation, 120);
 
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
-        }
+            assertThat(simulation.leaderships()).isEqualTo(1);
+        });
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("seeded")
     void theSlowNodeDoesNotFollowItsSuccessor(boolean crash) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = afterHandover(seed, 5);
             SimulatedNode successor = Clusters.leader(simulation);
 
@@ -76,8 +82,8 @@ class SlowDiskTest {
 
             simulation.runWhile(() -> !simulation.node(PREFERRED).isLeader(), timeouts(20));
             assertThat(Clusters.leader(simulation)).isNotSameAs(successor);
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(3);
-        }
+            assertThat(simulation.leaderships()).isEqualTo(3);
+        });
     }
 
     @Test

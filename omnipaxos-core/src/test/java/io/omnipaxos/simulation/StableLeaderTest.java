@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("share")
 @QuietNodes
+@Tag("seeded")
 class StableLeaderTest {
 
     private static final long SEEDS = Share.of(15);
@@ -70,7 +71,7 @@ class StableLeaderTest {
     @ParameterizedTest
     @EnumSource
     void whoWasAwayDisturbsNobody(Absence absence) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             for (int size : new int[] {3, 5}) {
                 SplittableRandom random = new SplittableRandom(seed);
                 Simulation simulation = Clusters.settled(simulation(seed, size, 0));
@@ -81,20 +82,20 @@ class StableLeaderTest {
                     long millis = random.nextLong(timeouts(8).toMillis());
                     absence.begin(simulation, away, millis);
                     put(simulation, 2);
-                    leads(simulation, leader, millis / (double) Clusters.TIMEOUT.toMillis(), seed);
+                    leads(simulation, leader, millis / (double) Clusters.TIMEOUT.toMillis());
                     absence.end(simulation, away);
-                    leads(simulation, leader, random.nextDouble() * 3, seed);
+                    leads(simulation, leader, random.nextDouble() * 3);
                 }
-                leads(simulation, leader, TO_AGREE, seed);
-                assertUndisturbed(simulation, seed);
+                leads(simulation, leader, TO_AGREE);
+                assertUndisturbed(simulation);
             }
-        }
+        });
     }
 
     @ParameterizedTest
     @EnumSource(names = {"CRASHED", "ISOLATED"})
     void whoComesLateWithAHigherPriorityDisturbsNobody(Absence absence) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             for (int size : new int[] {3, 5}) {
                 Simulation simulation = simulation(seed, size, size);
                 simulation.startAll();
@@ -107,21 +108,21 @@ class StableLeaderTest {
                 }
                 SimulatedNode leader = runUntilLeader(simulation, 5);
                 put(simulation, 2);
-                leads(simulation, leader, 3, seed);
+                leads(simulation, leader, 3);
 
                 absence.end(simulation, size);
 
-                leads(simulation, leader, 20, seed);
+                leads(simulation, leader, 20);
                 assertThat(leader.pid()).isNotEqualTo(size);
-                assertUndisturbed(simulation, seed);
+                assertUndisturbed(simulation);
             }
-        }
+        });
     }
 
     /** That takes a reconfiguration, which costs the leader a moment and no election. */
     @Test
     void whoLostItsDiskIsAdmittedAnewByTheSameLeader() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             for (int size : new int[] {3, 5}) {
                 Simulation simulation = Clusters.settled(simulation(seed, size, 0));
                 SimulatedNode leader = Clusters.leader(simulation);
@@ -130,29 +131,29 @@ class StableLeaderTest {
 
                 Duration unused = simulation.runUntil(() -> !leader.isLeader(), timeouts(TO_AGREE));
                 Duration gap = simulation.runUntil(leader::isLeader, timeouts(0.5));
-                leads(simulation, leader, 20, seed);
+                leads(simulation, leader, 20);
 
                 assertThat(Clusters.inTimeouts(gap)).isPositive();
-                assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(2);
+                assertThat(simulation.leaderships()).isEqualTo(2);
                 assertThat(simulation.node(wiped).node().status().withoutVote()).isNull();
                 Clusters.assertEverybodyHasEverything(simulation, 2);
             }
-        }
+        });
     }
 
     @Test
     void disksThatAreBusyAllTheTimeCostNoLease() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        Share.forEachSeed(SEEDS, seed -> {
             Simulation simulation = Clusters.settled(simulation(seed, 3, 0));
             SimulatedNode leader = Clusters.leader(simulation);
             long sync = Clusters.TIMEOUT.toNanos() / 6_000;
             simulation.nodes().forEach(node -> perform(simulation, ActionKind.SLOW_DISK, node.pid(), sync));
             for (int i = 0; i < 200; i++) {
                 put(simulation, 3);
-                leads(simulation, leader, 0.05, seed);
+                leads(simulation, leader, 0.05);
             }
-            assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
-        }
+            assertThat(simulation.leaderships()).isEqualTo(1);
+        });
     }
 
     private static Simulation simulation(long seed, int size, long preferred) {
@@ -165,16 +166,12 @@ class StableLeaderTest {
                         .build());
     }
 
-    private static void leads(Simulation simulation, SimulatedNode leader, double time, long seed) {
-        try {
-            simulation.runWhile(leader::isLeader, timeouts(time));
-        } catch (Violation disturbed) {
-            throw new AssertionError("seed " + seed + ": " + disturbed.getMessage(), disturbed);
-        }
+    private static void leads(Simulation simulation, SimulatedNode leader, double time) {
+        simulation.runWhile(leader::isLeader, timeouts(time));
     }
 
-    private static void assertUndisturbed(Simulation simulation, long seed) {
-        assertThat(simulation.leaderships()).as("seed %d", seed).isEqualTo(1);
+    private static void assertUndisturbed(Simulation simulation) {
+        assertThat(simulation.leaderships()).isEqualTo(1);
         Clusters.assertEverybodyHasEverything(simulation, 1);
         simulation.checkNodes();
     }

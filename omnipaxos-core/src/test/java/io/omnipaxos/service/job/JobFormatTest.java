@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.internal.service.FeatureLevelAware;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
@@ -62,26 +64,27 @@ class JobFormatTest {
     }
 
     @Test
-    void commandsAndSnapshotsSurviveARoundTripWhileTheLevelRises() throws IOException {
-        for (int seed = 0; seed < 10; seed++) {
+    @Tag("seeded")
+    void commandsAndSnapshotsSurviveARoundTripWhileTheLevelRises() {
+        Share.forEachSeed(10, seed -> {
             Log log = new Log(2);
             RandomCommands commands = new RandomCommands(seed, true);
             for (int step = 0; step < 400; step++) {
                 JobCommand command = commands.next(log.record());
                 DataInputStream encoded = input(JobCodec.encode(JOB, command));
                 encoded.readUTF();
-                assertThat(JobCodec.readCommand(encoded)).as("seed %d", seed).isEqualTo(command);
+                assertThat(JobCodec.readCommand(encoded)).isEqualTo(command);
                 assertThat(encoded.available()).isZero();
                 JobService.append(log, JOB, command);
 
                 Log restored = new Log(3);
                 restored.machine.restore(input(log.state()));
-                assertThat(restored.record()).as("seed %d", seed).isEqualTo(log.record());
+                assertThat(restored.record()).isEqualTo(log.record());
                 if (step == 100) {
                     log.raiseFeatureLevel(3);
                 }
             }
-        }
+        });
     }
 
     @Test

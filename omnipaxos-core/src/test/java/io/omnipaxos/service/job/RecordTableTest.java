@@ -3,6 +3,8 @@ package io.omnipaxos.service.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import org.junit.jupiter.api.Tag;
+import io.omnipaxos.Share;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
@@ -23,8 +25,9 @@ class RecordTableTest {
     }
 
     @Test
+    @Tag("seeded")
     void recordOfAKeyIsReadAsItWasWritten() {
-        for (int seed = 0; seed < 10; seed++) {
+        Share.forEachSeed(10, seed -> {
             RandomCommands commands = new RandomCommands(seed, true);
             JobRecord record = JobRecord.EMPTY;
             for (int step = 0; step < 400; step++) {
@@ -33,11 +36,11 @@ class RecordTableTest {
                     record = next;
                     table.put(KEY, record);
 
-                    assertThat(table.get(KEY)).as("seed %d", seed).isEqualTo(record);
-                    assertThat(table.view().get(KEY)).as("seed %d", seed).isEqualTo(record);
+                    assertThat(table.get(KEY)).isEqualTo(record);
+                    assertThat(table.view().get(KEY)).isEqualTo(record);
                 }
             }
-        }
+        });
     }
 
     @Test

@@ -60,14 +60,15 @@ class CompactionCrashTest {
 
     @ParameterizedTest
     @EnumSource(Fault.class)
-    void aFaultAtAnyOperationLeavesTheStateBeforeOrAfterTheStep(Fault fault) throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+    @Tag("seeded")
+    void aFaultAtAnyOperationLeavesTheStateBeforeOrAfterTheStep(Fault fault) {
+        Share.forEachSeed(SEEDS, seed -> {
             int operation = 1;
             while (!new Life(seed + 1_000L * operation).endsUndisturbed(operation, fault)) {
                 operation++;
             }
             assertThat(operation).isGreaterThan(100);
-        }
+        });
     }
 
     private static final class Life {

@@ -28,18 +28,16 @@ class PowerCutTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 100, 200, 300, 400, 500})
-    void afterALossOfPowerThereIsWhatWasAcknowledgedAndAtMostTheBatchInFlight(int firstSeed) {
-        for (int seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
-            new Lives(seed).run(Fault.POWER_CUT);
-        }
+    @Tag("seeded")
+    void afterALossOfPowerThereIsWhatWasAcknowledgedAndAtMostTheBatchInFlight(int offset) {
+        Share.forEachSeed(Share.seeds(0, SEEDS).map(seed -> seed + offset), seed -> new Lives(seed).run(Fault.POWER_CUT));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1000, 1100, 1200, 1300})
-    void afterAFailedOperationThereIsWhatWasAcknowledgedAndItStays(int firstSeed) {
-        for (int seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
-            new Lives(seed).run(Fault.INPUT_OUTPUT_ERROR);
-        }
+    @Tag("seeded")
+    void afterAFailedOperationThereIsWhatWasAcknowledgedAndItStays(int offset) {
+        Share.forEachSeed(Share.seeds(0, SEEDS).map(seed -> seed + offset), seed -> new Lives(seed).run(Fault.INPUT_OUTPUT_ERROR));
     }
 
     @Test
