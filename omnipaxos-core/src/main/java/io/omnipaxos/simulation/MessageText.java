@@ -75,7 +75,9 @@ final class MessageText
 
     private static String of(LogEntry entry) {
         if (entry instanceof Command command) {
-            return Operation.of(command.payload()).toString();
+            return command.addressed()
+                    ? command.payload().length + " bytes for service " + command.service()
+                    : Operation.of(command.payload()).toString();
         }
         if (entry instanceof LeadershipEntry first && first.foundedCluster() != 0) {
             return "bootstrap of " + ClusterIdentity.of(first.foundedCluster());
