@@ -3,6 +3,7 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.DRIFT;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 
+import java.util.function.Consumer;
 import io.omnipaxos.coordination.SessionWorkload;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.node.NodeEvent;
@@ -59,6 +60,13 @@ public final class DatabaseSimulation {
                 .ifPresent(found -> {
                     throw new AssertionError(found);
                 });
+    }
+
+    /** Runs one seed, and passes each statement to the reader. */
+    public static void transcribe(long seed, boolean sessions, Consumer<String> reader) {
+        DatabaseSimulation simulation = new DatabaseSimulation(seed, sessions);
+        simulation.cluster.transcript = reader;
+        simulation.run();
     }
 
     private Optional<String> firstViolation() {

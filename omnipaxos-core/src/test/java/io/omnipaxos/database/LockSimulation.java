@@ -3,6 +3,7 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.DRIFT;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 
+import java.util.function.Consumer;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.backup.Backup;
 import io.omnipaxos.database.SimulatedCluster.Instance;
@@ -54,6 +55,13 @@ public final class LockSimulation {
                 .ifPresent(found -> {
                     throw new AssertionError(found);
                 });
+    }
+
+    /** Runs one seed, and passes each statement to the reader. */
+    public static void transcribe(long seed, Consumer<String> reader) {
+        LockSimulation simulation = new LockSimulation(seed);
+        simulation.cluster.transcript = reader;
+        simulation.run();
     }
 
     private Optional<String> firstViolation() {

@@ -1,5 +1,6 @@
 package io.omnipaxos.database;
 
+import java.util.function.Consumer;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.coordination.SessionClient;
@@ -21,6 +22,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -68,6 +70,10 @@ final class SimulatedCluster {
 
     /** False once the database has lost data, which is outside the guarantees. */
     boolean guaranteed = true;
+
+    /** Receives a line for each statement, if set. */
+    @Nullable
+    Consumer<String> transcript;
 
     private final MemoryTables initialTables = tables;
     private final Map<Long, Integer> states = new HashMap<>();
@@ -238,6 +244,11 @@ final class SimulatedCluster {
         }
 
         private @Nullable Object execute(MemoryTables server, Method statement, Object[] arguments) {
+            if (transcript != null) {
+                // An array prints its identity. The checksums of rows and snapshots cover its content.
+                String values = Arrays.toString(arguments).replaceAll("\\[B@\\w+", "bytes");
+                transcript.accept(time.now() + " " + computer.now() + " " + statement.getName() + values);
+            }
             try {
                 return statement.invoke(server, arguments);
             } catch (ReflectiveOperationException failure) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.simulation;
 
+import java.util.function.Consumer;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.coordination.SessionClient;
 import io.omnipaxos.coordination.SessionWorkload;
@@ -91,6 +92,13 @@ public final class SessionSimulation {
             throw found.get();
         }
         return grants;
+    }
+
+    /** Runs one seed, and passes its transcript to the reader. */
+    static void transcribe(long seed, Consumer<String> reader) {
+        SessionSimulation sessions = new SessionSimulation(seed);
+        sessions.simulation.transcribe(reader);
+        reader.accept(sessions.run() + " grants");
     }
 
     private int run() {

@@ -1,5 +1,9 @@
 package io.omnipaxos.spring.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.ArrayList;
 import io.omnipaxos.simulation.Scenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -10,6 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 @Quiet
 @Tag("long")
+@Tag("seeded")
 class SpringScenariosTests {
 
     private static final long SEEDS = 50;
@@ -25,6 +30,22 @@ class SpringScenariosTests {
             all.add(run(next));
         }
         System.out.printf("spring scenarios: %d seeds, %s; %.0f s%n", count, all, (System.nanoTime() - start) / 1e9);
+    }
+
+    @Test
+    void aSeedGivesTheSameRunTwice() {
+        long from = Long.getLong("from", 0);
+        for (long seed = from; seed < from + 3; seed++) {
+            assertThat(transcript(seed)).as("seed %d", seed).isEqualTo(transcript(seed));
+        }
+    }
+
+    private static List<String> transcript(long seed) {
+        List<String> lines = new ArrayList<>();
+        SpringCluster cluster = new SpringCluster(Scenario.random(seed));
+        cluster.simulation().transcribe(lines::add);
+        lines.add(cluster.run().toString());
+        return lines;
     }
 
     private static SpringCluster.Counts run(long seed) {
