@@ -125,7 +125,11 @@ final class Application implements SimulatedApplication {
     /** As a context that is closed does it, but that it does not wait for the node. */
     @Override
     public void stop(OmniPaxosNode stopped, Runnable handedOver) {
-        context.publishEvent(new ContextClosedEvent(context));
+        // A handover does not wait for work on the thread that closes a context. All simulated work shares the calling
+        // thread, so the event needs its own, like that of a shutdown hook.
+        CompletableFuture.runAsync(
+                        () -> context.publishEvent(new ContextClosedEvent(context)), hook -> new Thread(hook).start())
+                .join();
         closing = true;
         process.after(
                 cluster.logarithmic(1, 50),

@@ -45,6 +45,18 @@ class HandoverSimulationTests {
         cluster.check();
     }
 
+    @Test
+    void workKeepsItsTokenWhileAnotherThreadClosesTheContext() {
+        simulation.startAll();
+        simulation.runUntil(() -> !cluster.leaders().isEmpty(), SOON);
+        long pid = cluster.leaders().get(0);
+        simulation.schedule(List.of(Action.at(simulation.now().toMillis() + 100, ActionKind.SHUT_DOWN, pid)));
+
+        cluster.application(pid).block(Duration.ofMillis(2900), false);
+
+        cluster.check();
+    }
+
     private void perform(ActionKind kind, long... arguments) {
         simulation.perform(Action.at(0, kind, arguments));
     }
