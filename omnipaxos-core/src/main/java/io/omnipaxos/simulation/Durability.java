@@ -11,6 +11,7 @@ import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage;
+import io.omnipaxos.replica.StoredIdentity;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -93,14 +94,16 @@ final class Durability {
         if (envelope.message() instanceof LeaderHeartbeat heartbeat) {
             leaseNanos.put(heartbeat.ballot(), heartbeat.leaseNanos());
         }
-        if (!isBackedByTheDisk(envelope.from(), envelope.message(), stored)) {
+        if (!isBackedByTheDisk(envelope, stored)) {
             invariants.broken(envelope + " is sent before it is durable: the disk has " + stored);
         } else if (decidedIndex(envelope.message()) > committed) {
             invariants.broken(envelope + " announces a decision before it is durable: a write quorum has " + committed);
         }
     }
 
-    private boolean isBackedByTheDisk(long pid, Message message, DurableState stored) {
+    private boolean isBackedByTheDisk(Envelope envelope, DurableState stored) {
+        long pid = envelope.from();
+        Message message = envelope.message();
         if (message instanceof ReplicationMessage.Prepare prepare) {
             return hasPromised(stored, prepare.ballot());
         } else if (message instanceof ReplicationMessage.Promise promise) {
@@ -115,9 +118,22 @@ final class Durability {
         } else if (message instanceof LearningMessage.Fetch fetch) {
             return fetch.nextIndex() - 1 <= stored.acceptedIndex();
         } else if (message instanceof LearningMessage.IntroductionAnswer answer) {
-            return !answer.asked().equals(answer.known()) || knows(stored.membership(), answer.known());
+            return !answer.asked().equals(answer.known())
+                    || knows(stored.membership(), answer.known())
+                    || hasJoinedSince(envelope, stored.membership());
         }
         return true;
+    }
+
+    /**
+     * A node that joins a cluster replaces the storages that it knew with those that the cluster knows. If one write covers both
+     * a confirmation and the join, the disk never shows the confirmation. Separate writes and a slow link lead to the same
+     * state, because the message carries the origin from before the join.
+     */
+    private static boolean hasJoinedSince(Envelope envelope, @Nullable Membership stored) {
+        return envelope.origin() < 0
+                && stored != null
+                && StoredIdentity.of(stored).identity() != null;
     }
 
     private static boolean knows(@Nullable Membership membership, UUID storage) {

@@ -97,6 +97,12 @@ class OperatorActionsTest {
         assertThat(Scenario.parse(scenario.toString())).isEqualTo(scenario);
     }
 
+    /** Node 1 confirms the storage of node 4 and joins the cluster of node 2 while its disk is busy. */
+    @Test
+    void oneWriteMayCoverAConfirmationAndTheJoinThatReplacesIt() {
+        assertThat(Scenario.random(1_001_202_453_823L).violation()).isNull();
+    }
+
     private void perform(String... actions) {
         for (String action : actions) {
             simulation.perform(Action.parse("0 " + action));
