@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.Share;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuietNodes
 class EarlierExpiryRulesTest {
 
-    private static final long FROM = Share.from(20_000);
+    private static final long USUAL_FROM = 20_000;
+    private static final long FROM = Share.from(USUAL_FROM);
     private static final long SEEDS = Long.getLong("seeds", 100);
 
     private static final String[] EDITS = {
@@ -58,11 +60,18 @@ class EarlierExpiryRulesTest {
     void breakNothingBesideNodesThatResume(String simulator, @TempDir Path directory) {
         Mutant mixed = Mutant.of("0.4.0", simulator, EDITS, directory);
 
-        assertThat(LongStream.range(FROM, FROM + SEEDS)
-                        .mapToObj(seed -> mixed.find(seed, 1, 1))
-                        .filter(Objects::nonNull))
+        List<String> failures = LongStream.range(FROM, FROM + SEEDS)
+                .mapToObj(seed -> mixed.find(seed, 1, 1))
+                .filter(Objects::nonNull)
+                .toList();
+
+        // A failure shows that the edits take effect. Few seeds draw the outage that causes one, so other ranges may
+        // have none.
+        if (FROM == USUAL_FROM) {
+            assertThat(failures).isNotEmpty();
+        }
+        assertThat(failures)
                 .as("only the last check of a scenario fails, which the earlier rules cannot pass")
-                .isNotEmpty()
                 .allSatisfy(found -> assertThat(found)
                         .containsAnyOf("a lost quorum costs a living node", "an outage of all replicas moved"));
     }
