@@ -3,15 +3,14 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.DRIFT;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 
-import java.util.function.Consumer;
 import io.omnipaxos.coordination.SessionWorkload;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.node.NodeEvent;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,8 @@ public final class DatabaseSimulation {
         LongStream seeds = LongStream.range(from, from + count);
         (threads > 1 ? seeds.parallel() : seeds)
                 .mapToObj(seed -> new DatabaseSimulation(seed, sessions)
-                        .firstViolation().map(first -> "seed " + seed + ": " + first))
+                        .firstViolation()
+                        .map(first -> "seed " + seed + ": " + first))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .ifPresent(found -> {

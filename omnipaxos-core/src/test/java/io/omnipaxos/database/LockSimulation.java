@@ -3,7 +3,6 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.DRIFT;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 
-import java.util.function.Consumer;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.backup.Backup;
 import io.omnipaxos.database.SimulatedCluster.Instance;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**

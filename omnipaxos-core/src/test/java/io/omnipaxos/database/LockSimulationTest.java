@@ -16,7 +16,6 @@ class LockSimulationTest {
     @Tag("seeded")
     void randomScenariosAreSafeAndLeaveNothing() {
         assertThatNoException()
-                .isThrownBy(() ->
-                        LockSimulation.run(Share.from(0), Share.of(600), Integer.getInteger("threads", 1)));
+                .isThrownBy(() -> LockSimulation.run(Share.from(0), Share.of(600), Integer.getInteger("threads", 1)));
     }
 }

@@ -1,6 +1,5 @@
 package io.omnipaxos.database;
 
-import java.util.function.Consumer;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.coordination.SessionClient;
@@ -34,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -44,8 +44,9 @@ class ChangedTimeoutsTest {
         LongStream seeds = LongStream.iterate(Share.from(1_000_000), seed -> seed + 1)
                 .filter(RandomTimeouts::isFor)
                 .limit(Long.getLong("plans", 5));
-        Share.forEachSeed(seeds, seed -> assertThat(
-                                Scenario.random(seed).withElection(election).violation())
+        Share.forEachSeed(
+                seeds,
+                seed -> assertThat(Scenario.random(seed).withElection(election).violation())
                         .isNull());
     }
 

@@ -24,8 +24,7 @@ class ClockDriftTest {
     @Tag("seeded")
     void withinTheBoundThereAreNeverTwoLeases() {
         Share.forEachSeed(SEEDS, seed -> {
-            assertThat(violation(seed, SimulationSettings.CONFIGURED_DRIFT))
-                    .isNull();
+            assertThat(violation(seed, SimulationSettings.CONFIGURED_DRIFT)).isNull();
         });
     }
 

@@ -64,7 +64,8 @@ class DeterminismTest {
         List<String> runs = new ArrayList<>();
         Share.forEachSeed(seeds, seed -> {
             long operatorSeed = Scenario.FIRST_OPERATOR_SEED + seed;
-            runs.add("operators, seed " + operatorSeed + ": " + Scenario.random(operatorSeed).run().hashCode());
+            runs.add("operators, seed " + operatorSeed + ": "
+                    + Scenario.random(operatorSeed).run().hashCode());
             runs.add(checksum("cluster", seed, reader -> transcribe(Scenario.random(seed), reader)));
             runs.add(checksum("sessions", seed, reader -> SessionSimulation.transcribe(seed, reader)));
             runs.add(checksum("database", seed, reader -> DatabaseSimulation.transcribe(seed, false, reader)));

@@ -5,14 +5,14 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.omnipaxos.Share;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -121,7 +121,10 @@ class DisturbanceTest {
                 }
                 changes.put(seed, simulation.leaderships() - before);
             });
-            double each = changes.values().stream().mapToLong(Long::longValue).average().orElseThrow();
+            double each = changes.values().stream()
+                    .mapToLong(Long::longValue)
+                    .average()
+                    .orElseThrow();
             if (IS_MEASURED) {
                 System.out.printf(
                         Locale.ROOT,
@@ -131,7 +134,9 @@ class DisturbanceTest {
                         each,
                         100.0 * leaderless.get() / moments.get());
             }
-            assertThat(each).as("changes among %d nodes, by seed: %s", size, changes).isLessThanOrEqualTo(disturbance.mostChanges);
+            assertThat(each)
+                    .as("changes among %d nodes, by seed: %s", size, changes)
+                    .isLessThanOrEqualTo(disturbance.mostChanges);
         }
     }
 }

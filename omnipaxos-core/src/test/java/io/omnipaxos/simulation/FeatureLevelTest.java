@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FeatureLevelTest {
@@ -184,39 +183,41 @@ class FeatureLevelTest {
     @Tag("seeded")
     void randomUpdatesAndRollbacksNeverDiverge() {
         Share.forEachSeed(seeds(), seed -> {
-        SplittableRandom random = new SplittableRandom(seed);
-        cluster = new MixedCluster(seed);
-        start(3, 3, random.nextInt(1, 3));
-        cluster.loseMessages(random.nextDouble(0.1));
-        Map<String, Integer> acknowledged = new TreeMap<>();
+            SplittableRandom random = new SplittableRandom(seed);
+            cluster = new MixedCluster(seed);
+            start(3, 3, random.nextInt(1, 3));
+            cluster.loseMessages(random.nextDouble(0.1));
+            Map<String, Integer> acknowledged = new TreeMap<>();
 
-        for (int step = 0; step < 80; step++) {
-            long pid = random.nextLong(1, 4);
-            if (random.nextInt(4) == 0) {
-                cluster.start(
-                        pid, Math.min(3, random.nextInt(1, 7)), random.nextInt(4) == 0 ? random.nextInt(1, 4) : null);
-            } else {
-                int service = 1 + random.nextInt(features(pid).own().supportedLevel());
-                String text = "<" + service + ":" + step + ">";
-                cluster.node(pid).append(service, bytes(text)).thenRun(() -> acknowledged.put(text, service));
+            for (int step = 0; step < 80; step++) {
+                long pid = random.nextLong(1, 4);
+                if (random.nextInt(4) == 0) {
+                    cluster.start(
+                            pid,
+                            Math.min(3, random.nextInt(1, 7)),
+                            random.nextInt(4) == 0 ? random.nextInt(1, 4) : null);
+                } else {
+                    int service = 1 + random.nextInt(features(pid).own().supportedLevel());
+                    String text = "<" + service + ":" + step + ">";
+                    cluster.node(pid).append(service, bytes(text)).thenRun(() -> acknowledged.put(text, service));
+                }
+                cluster.run(random.nextLong(500));
+                assertThat(cluster.node(pid).status().events())
+                        .noneMatch(event -> event.reason().contains("checksums"));
             }
-            cluster.run(random.nextLong(500));
-            assertThat(cluster.node(pid).status().events())
-                    .noneMatch(event -> event.reason().contains("checksums"));
-        }
-        cluster.loseMessages(0);
-        start(3, 3, 3);
+            cluster.loseMessages(0);
+            start(3, 3, 3);
 
-        assertThat(settled(cluster.node(1).append(3, bytes("<3:99>")))).isCompleted();
-        for (long pid : MixedCluster.PIDS) {
-            acknowledged.forEach(
-                    (text, service) -> assertThat(cluster.text(pid, service)).containsOnlyOnce(text));
-            for (int service = 1; service <= 3; service++) {
-                assertThat(cluster.text(pid, service))
-                        .isEqualTo(cluster.text(1, service))
-                        .matches("(<" + service + ":[0-9]+>)*");
+            assertThat(settled(cluster.node(1).append(3, bytes("<3:99>")))).isCompleted();
+            for (long pid : MixedCluster.PIDS) {
+                acknowledged.forEach((text, service) ->
+                        assertThat(cluster.text(pid, service)).containsOnlyOnce(text));
+                for (int service = 1; service <= 3; service++) {
+                    assertThat(cluster.text(pid, service))
+                            .isEqualTo(cluster.text(1, service))
+                            .matches("(<" + service + ":[0-9]+>)*");
+                }
             }
-        }
         });
     }
 

@@ -8,9 +8,9 @@ import static io.omnipaxos.simulation.Clusters.runUntilLeader;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.omnipaxos.Share;
 import io.omnipaxos.cluster.Quorums;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seven nodes that elect with five and decide with three. */
@@ -32,8 +32,7 @@ class FlexibleQuorumsTest {
             long decided = simulation.invariants().decidedEntries();
             put(simulation, 1);
             simulation.run(timeouts(1));
-            assertThat(simulation.invariants().decidedEntries())
-                    .isEqualTo(decided + 1);
+            assertThat(simulation.invariants().decidedEntries()).isEqualTo(decided + 1);
             assertThat(simulation.leaderships()).isEqualTo(1);
         });
     }
@@ -88,8 +87,7 @@ class FlexibleQuorumsTest {
             long decided = simulation.invariants().decidedEntries();
             put(simulation, 1);
             simulation.run(timeouts(1));
-            assertThat(simulation.invariants().decidedEntries())
-                    .isEqualTo(decided + 1);
+            assertThat(simulation.invariants().decidedEntries()).isEqualTo(decided + 1);
         });
     }
 

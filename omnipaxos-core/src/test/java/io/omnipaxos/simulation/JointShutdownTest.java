@@ -3,7 +3,6 @@ package io.omnipaxos.simulation;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.omnipaxos.Share;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
@@ -17,9 +16,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes are told to shut down while one of them works under a name or a lock. */
@@ -40,17 +39,17 @@ class JointShutdownTest {
     @Tag("seeded")
     void namedWorkCanWriteUntilItEnds() {
         Share.forEachSeed(seeds(), seed -> {
-        long holder = start(seed, seed % 4 == 0 ? 5 : 3);
-        Leadership name = cluster.name(holder, NAME);
-        Admission work = name.admit();
-        FencedLock probe = lock(holder);
+            long holder = start(seed, seed % 4 == 0 ? 5 : 3);
+            Leadership name = cluster.name(holder, NAME);
+            Admission work = name.admit();
+            FencedLock probe = lock(holder);
 
-        shutDownAll(seed);
-        writeFor(timeouts(14), probe, () -> name.holdsLease(work.fencingToken()));
-        work.close();
-        probe.release();
+            shutDownAll(seed);
+            writeFor(timeouts(14), probe, () -> name.holdsLease(work.fencingToken()));
+            work.close();
+            probe.release();
 
-        simulation.runUntil(this::allAreDown, timeouts(2));
+            simulation.runUntil(this::allAreDown, timeouts(2));
         });
     }
 
@@ -58,16 +57,16 @@ class JointShutdownTest {
     @Tag("seeded")
     void workUnderALockCanWriteUntilItEnds() {
         Share.forEachSeed(seeds(), seed -> {
-        long other = start(seed, 3) % 3 + 1;
-        FencedLock lock = lock(other);
-        cluster.usesNode = pid -> pid == other;
+            long other = start(seed, 3) % 3 + 1;
+            FencedLock lock = lock(other);
+            cluster.usesNode = pid -> pid == other;
 
-        shutDownAll(seed);
-        writeFor(timeouts(14), lock, lock::isHeld);
-        assertThat(cluster.await(lock.release())).isTrue();
-        cluster.usesNode = pid -> false;
+            shutDownAll(seed);
+            writeFor(timeouts(14), lock, lock::isHeld);
+            assertThat(cluster.await(lock.release())).isTrue();
+            cluster.usesNode = pid -> false;
 
-        simulation.runUntil(this::allAreDown, timeouts(2));
+            simulation.runUntil(this::allAreDown, timeouts(2));
         });
     }
 

@@ -5,7 +5,6 @@ import static io.omnipaxos.simulation.Clusters.put;
 import static io.omnipaxos.simulation.Clusters.runUntilLeader;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
-import java.util.stream.LongStream;
 import io.omnipaxos.Share;
 import io.omnipaxos.cluster.Quorums;
 import java.time.Duration;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -168,6 +168,8 @@ class MovingPartitionsTest {
     private static void assertNothingBreaks(String plan) {
         Scenario scenario = Scenario.parse(plan);
         assertThat(scenario.violation()).isNull();
-        Share.forEachSeed(VARIATIONS, seed -> assertThat(Variation.of(scenario, seed).violation()).isNull());
+        Share.forEachSeed(
+                VARIATIONS,
+                seed -> assertThat(Variation.of(scenario, seed).violation()).isNull());
     }
 }

@@ -5,18 +5,17 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.DoubleStream;
-import org.junit.jupiter.api.Tag;
 import io.omnipaxos.Share;
 import java.time.Duration;
 import java.util.SplittableRandom;
-import java.util.stream.LongStream;
+import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The time until a leader exists when one fault interrupts the election after another. Run more with {@code -Dseeds=}.
  *
- * <p>The slowest known case, which takes 4.4 election timeouts, is replayed.
+ * <p>A case that takes 4.4 election timeouts is replayed. The slowest known one takes 5.3.
  */
 @QuietNodes
 class OverlappingFaultsTest {

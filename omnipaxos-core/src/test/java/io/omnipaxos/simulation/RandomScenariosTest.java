@@ -34,8 +34,8 @@ class RandomScenariosTest {
         long count = seed == null ? Long.getLong("seeds", usual) : 1;
         long start = System.nanoTime();
         try {
-            Report report = Simulator.run(
-                    seed == null ? Share.from(FirstScenariosTest.SEEDS) : seed, count, THREADS, election);
+            Report report =
+                    Simulator.run(seed == null ? Share.from(FirstScenariosTest.SEEDS) : seed, count, THREADS, election);
             double seconds = (System.nanoTime() - start) / 1e9;
             System.out.printf(
                     "random scenarios, %s: %s; %.0f s, %.0f seeds/s%n",

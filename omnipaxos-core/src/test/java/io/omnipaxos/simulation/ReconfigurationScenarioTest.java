@@ -82,7 +82,9 @@ class ReconfigurationScenarioTest {
             reconfigure(simulation, change);
             propose(simulation, 3);
             untilLed(simulation, 2);
-            assertThat(inTimeouts(simulation.now().minus(start))).as("nobody waits for an election").isLessThan(0.5);
+            assertThat(inTimeouts(simulation.now().minus(start)))
+                    .as("nobody waits for an election")
+                    .isLessThan(0.5);
 
             propose(simulation, 3);
             simulation.run(timeouts(3));

@@ -4,7 +4,6 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 import static io.omnipaxos.simulation.CoordinatedCluster.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.omnipaxos.Share;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
@@ -13,9 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @QuietNodes
@@ -47,18 +46,18 @@ class ResumptionTest {
     @Tag("seeded")
     void lostQuorumMovesNoNameOrLock() {
         Share.forEachSeed(seeds(), seed -> {
-        cluster = new CoordinatedCluster(seed).start(numbered(6));
-        List<Map<String, Long>> before = held();
-        FencedLock lock = cluster.await(cluster.node(2).locks().acquire("key", Duration.ZERO))
-                .orElseThrow();
+            cluster = new CoordinatedCluster(seed).start(numbered(6));
+            List<Map<String, Long>> before = held();
+            FencedLock lock = cluster.await(cluster.node(2).locks().acquire("key", Duration.ZERO))
+                    .orElseThrow();
 
-        loseQuorum();
-        assertThat(cluster.assigned()).isZero();
-        assertThat(lock.leaseState()).isEqualTo(LeaseState.SUSPENDED);
-        heal();
+            loseQuorum();
+            assertThat(cluster.assigned()).isZero();
+            assertThat(lock.leaseState()).isEqualTo(LeaseState.SUSPENDED);
+            heal();
 
-        assertThat(held()).isEqualTo(before);
-        assertThat(lock.isHeld()).isTrue();
+            assertThat(held()).isEqualTo(before);
+            assertThat(lock.isHeld()).isTrue();
         });
     }
 
@@ -128,14 +127,14 @@ class ResumptionTest {
     @Tag("seeded")
     void leaderKeepsItsTokenIfNobodyHadAQuorum() {
         Share.forEachSeed(seeds(), seed -> {
-        cluster = new CoordinatedCluster(seed).start();
-        Leadership leadership = cluster.simulation.leaders().get(0).node().leadership();
-        long token = leadership.call(own -> own);
+            cluster = new CoordinatedCluster(seed).start();
+            Leadership leadership = cluster.simulation.leaders().get(0).node().leadership();
+            long token = leadership.call(own -> own);
 
-        loseQuorum();
-        heal();
+            loseQuorum();
+            heal();
 
-        assertThat(leadership.leaseState(token)).isEqualTo(LeaseState.HELD);
+            assertThat(leadership.leaseState(token)).isEqualTo(LeaseState.HELD);
         });
     }
 }

@@ -1,6 +1,5 @@
 package io.omnipaxos.simulation;
 
-import java.util.function.Consumer;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.coordination.SessionClient;
 import io.omnipaxos.coordination.SessionWorkload;
@@ -12,6 +11,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /** The random scenarios of the simulator, while every node uses names and locks. */

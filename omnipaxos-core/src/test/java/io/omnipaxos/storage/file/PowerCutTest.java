@@ -30,14 +30,17 @@ class PowerCutTest {
     @ValueSource(ints = {0, 100, 200, 300, 400, 500})
     @Tag("seeded")
     void afterALossOfPowerThereIsWhatWasAcknowledgedAndAtMostTheBatchInFlight(int offset) {
-        Share.forEachSeed(Share.seeds(0, SEEDS).map(seed -> seed + offset), seed -> new Lives(seed).run(Fault.POWER_CUT));
+        Share.forEachSeed(
+                Share.seeds(0, SEEDS).map(seed -> seed + offset), seed -> new Lives(seed).run(Fault.POWER_CUT));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1000, 1100, 1200, 1300})
     @Tag("seeded")
     void afterAFailedOperationThereIsWhatWasAcknowledgedAndItStays(int offset) {
-        Share.forEachSeed(Share.seeds(0, SEEDS).map(seed -> seed + offset), seed -> new Lives(seed).run(Fault.INPUT_OUTPUT_ERROR));
+        Share.forEachSeed(
+                Share.seeds(0, SEEDS).map(seed -> seed + offset),
+                seed -> new Lives(seed).run(Fault.INPUT_OUTPUT_ERROR));
     }
 
     @Test
