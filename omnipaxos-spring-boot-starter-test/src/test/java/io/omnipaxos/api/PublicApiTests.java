@@ -20,12 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.PatternMatchUtils;
 
-/** Programs written against a release still compile and link, and no type becomes API by accident. */
+/** Programs written against a release still compile and link, and no type or member becomes API by accident. */
 class PublicApiTests {
 
     private static final Path RELEASED = Path.of("..", "omnipaxos-autoconfigure", "src", "released");
     private static final Path EXCLUSIONS = Path.of("src", "test", "resources", "api", "exclusions.txt");
     private static final Path NEW_TYPES = EXCLUSIONS.resolveSibling("new-types.txt");
+    private static final Path NEW_MEMBERS = EXCLUSIONS.resolveSibling("new-members.txt");
     private static final String LAST_RELEASE = "0.5.0";
 
     @ParameterizedTest
@@ -53,6 +54,18 @@ class PublicApiTests {
                         "Public types added since %s. Make a type package-private or move it below io.omnipaxos.internal. If users need it, list it in %s",
                         LAST_RELEASE, NEW_TYPES)
                 .containsExactlyInAnyOrder(entriesOf(NEW_TYPES));
+    }
+
+    @Test
+    void everyNewPublicMemberIsListed(@TempDir Path directory) throws Exception {
+        Set<String> found = ApiComparison.newPublicMembers(jarsOf(LAST_RELEASE), currentJars(directory));
+        found.removeIf(excluded());
+
+        assertThat(found)
+                .as(
+                        "Public and protected members added to the types of %s. Make a member package-private or move it to a type below io.omnipaxos.internal. If users need it, list it in %s",
+                        LAST_RELEASE, NEW_MEMBERS)
+                .containsExactlyInAnyOrder(entriesOf(NEW_MEMBERS));
     }
 
     @Test
