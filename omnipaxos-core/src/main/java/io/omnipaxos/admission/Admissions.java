@@ -104,7 +104,12 @@ public final class Admissions {
         return present != null && present.holdsAt(clock.now()) ? present : null;
     }
 
-    /** The calling thread is told that this leadership does not lead. If it works for it, it will usually return early. */
+    /**
+     * The calling thread is told that this leadership does not lead. If it works for it, it will usually return early.
+     *
+     * @deprecated Only for the library: it affects the recorded outcome of a run.
+     */
+    @Deprecated(since = "0.6.0")
     public void noteDenial() {
         if (bound() != null) {
             WorkContext.current().values(StopListener.class).forEach(StopListener::toldToStop);

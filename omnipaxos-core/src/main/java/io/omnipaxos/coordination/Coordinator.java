@@ -149,7 +149,12 @@ public final class Coordinator implements SessionService {
         }
     }
 
-    /** Returns whether an acquisition by this process has ended, as far as this node knows. */
+    /**
+     * Returns whether an acquisition by this process has ended, as far as this node knows.
+     *
+     * @deprecated Only for the library. Applications use {@code FencedLock.leaseState()}.
+     */
+    @Deprecated(since = "0.6.0")
     public boolean hasLockEnded(String key, long token) {
         synchronized (monitor) {
             if (!table.locks().isLevel4()) {
@@ -164,7 +169,10 @@ public final class Coordinator implements SessionService {
     /**
      * Returns a test of whether a lock that was granted before this call has ended, by its token. Locks on different keys can have
      * the same token, so an ended one may pass as held. The future never fails, but waits through an outage.
+     *
+     * @deprecated Only for the library, which uses it to clean up the fencing table.
      */
+    @Deprecated(since = "0.6.0")
     public CompletableFuture<LongPredicate> endedLocks() {
         synchronized (monitor) {
             if (!table.locks().isLevel4()) {
@@ -180,14 +188,24 @@ public final class Coordinator implements SessionService {
         }
     }
 
-    /** Returns the slot in which this process holds a key under a token, or null. Not API. */
+    /**
+     * Returns the slot in which this process holds a key under a token, or null.
+     *
+     * @deprecated Only for the library: it returns an internal type, which can change in any release.
+     */
+    @Deprecated(since = "0.6.0")
     public @Nullable HeldSlot slotOf(String key, long token) {
         synchronized (monitor) {
             return locks.slots.claimOf(key, token);
         }
     }
 
-    /** Returns whether any replica may hold a lock in a slot. Not API. */
+    /**
+     * Returns whether any replica may hold a lock in a slot.
+     *
+     * @deprecated Only for the library, which uses it to choose how a transaction is fenced.
+     */
+    @Deprecated(since = "0.6.0")
     public boolean usesSlots() {
         synchronized (monitor) {
             return locks.slots.isInUse();
@@ -298,6 +316,12 @@ public final class Coordinator implements SessionService {
         return hasLockSlots ? Services.LOCK_SLOTS_LEVEL : Services.OPERATIONS_LEVEL;
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * @deprecated Only for the library, which detects the lock table at startup.
+     */
+    @Deprecated(since = "0.6.0")
     @Override
     public void setLockSlots(boolean available) {
         hasLockSlots = available;

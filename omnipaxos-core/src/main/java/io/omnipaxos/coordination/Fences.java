@@ -29,6 +29,7 @@ final class Fences {
     }
 
     /** @param assignment is asked before each command, and returns the number under which the log knows the grant */
+    @SuppressWarnings("deprecation")
     Admission.Scope bind(Fence fence, LongSupplier assignment) {
         Bound bound = new Bound(this, fence, assignment, new AtomicBoolean());
         Admission.Scope scope =

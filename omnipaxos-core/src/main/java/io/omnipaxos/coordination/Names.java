@@ -487,6 +487,7 @@ final class Names {
         watchDisk(current, session);
     }
 
+    @SuppressWarnings("deprecation")
     private void watchDisk(Attachment current, @Nullable SessionLease session) {
         boolean slow = current.log.hasSlowDisk();
         long interval = DISK_PROBE_INTERVAL * current.node.electionTimeout().toNanos();

@@ -196,7 +196,9 @@ public final class DatabaseReplica {
      * @param afterApplying runs a task on the applying thread, once the rows so far are applied and before any later one
      * @param wake requests a step; thread-safe
      * @return null if the tables have no slots
+     * @deprecated Only for the library: it returns an internal type, which can change in any release.
      */
+    @Deprecated(since = "0.6.0")
     public @Nullable Slots useSlots(BooleanSupplier enabled, Executor afterApplying, Runnable wake) {
         SlotTable<Poll> table = tables.slots();
         slots = table == null ? null : new SlotExchange(table, enabled, afterApplying, wake, clock::nanos, leaseNanos);

@@ -220,7 +220,9 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      * Lets this started node stand before {@link #stand()} and after {@link #handOver()}, if no other node leads.
      *
      * @param needsLeader asked just before the node would stand; must not block
+     * @deprecated Only for the library, which calls it while an application starts or stops.
      */
+    @Deprecated(since = "0.6.0")
     public void standAsLastResort(BooleanSupplier needsLeader) {
         NodeRuntime started = running;
         if (started != null) {

@@ -27,7 +27,12 @@ public interface SessionLog {
         return true;
     }
 
-    /** Returns whether this process writes much more slowly than the others, so that it holds names only as a last resort. */
+    /**
+     * Returns whether this process writes much more slowly than the others, so that it holds names only as a last resort.
+     *
+     * @deprecated Only for the library, which uses it to place names.
+     */
+    @Deprecated(since = "0.6.0")
     default boolean hasSlowDisk() {
         return false;
     }
@@ -61,7 +66,12 @@ public interface SessionLog {
     /** Asks a {@linkplain #isPolled polled} log to look for new commands now, unless it has done so within this time. */
     default void poll(long maxAgeNanos) {}
 
-    /** Returns the slots in which this log's processes can hold locks without a command, or null. Not API. */
+    /**
+     * Returns the slots in which this log's processes can hold locks without a command, or null.
+     *
+     * @deprecated Only for the library: it returns an internal type, which can change in any release.
+     */
+    @Deprecated(since = "0.6.0")
     default @Nullable Slots slots() {
         return null;
     }

@@ -15,7 +15,12 @@ public interface SessionService extends Service {
     @Override
     SessionState start();
 
-    /** Called before a node starts, with whether its log will have {@linkplain SessionLog#slots slots}. */
+    /**
+     * Called before a node starts, with whether its log will have {@linkplain SessionLog#slots slots}.
+     *
+     * @deprecated Only for the library, which detects the lock table at startup.
+     */
+    @Deprecated(since = "0.6.0")
     default void setLockSlots(boolean available) {}
 
     /** Called when the log has started. */

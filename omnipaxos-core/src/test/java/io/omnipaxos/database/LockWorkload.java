@@ -325,6 +325,7 @@ final class LockWorkload {
         process.after(random.nextLong(span), () -> release(call));
     }
 
+    @SuppressWarnings("deprecation")
     void release(Call call) {
         if (call.released) {
             return;
@@ -367,6 +368,7 @@ final class LockWorkload {
     }
 
     /** Reads a version, and later increments it. Its process may pause before the verification, and before the commit. */
+    @SuppressWarnings("deprecation")
     private void beginTransaction(Call call, long span, boolean endsWithIt) {
         Key key = key(call.key);
         MemoryTables server = cluster.tables;
@@ -464,6 +466,7 @@ final class LockWorkload {
 
     /** Returns what is left although the calls have ended, or null. */
     @Nullable
+    @SuppressWarnings("deprecation")
     String unsettled() {
         for (Call call : calls) {
             if (cluster.replicas.contains(call.process.replica)

@@ -82,6 +82,7 @@ class SlotLocksTest extends DatabaseLocksTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void requestThatGivesWayIsNotTakenForTheHolder() {
         start(3);
         Coordinator operator = coordinators.get(2);

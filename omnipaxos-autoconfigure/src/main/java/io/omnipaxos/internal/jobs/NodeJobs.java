@@ -85,6 +85,7 @@ public final class NodeJobs implements AutoCloseable {
     }
 
     /** Returns null if the context keeps no run records, or has a mock in place of {@link ScheduledJobs}. */
+    @SuppressWarnings("deprecation")
     public static @Nullable NodeJobs in(BeanFactory beans) {
         ScheduledJobs facade = beans.getBeanProvider(ScheduledJobs.class).getIfAvailable();
         return facade == null ? null : facade.node();

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param database asked only if the cluster uses slots
  */
+@SuppressWarnings("deprecation")
 record ClusterLockState(Coordinator coordinator, String clusterId, Supplier<LogDatabase> database)
         implements LockState {
 

@@ -59,6 +59,7 @@ class FencingConfiguration {
     }
 
     @Bean
+    @SuppressWarnings("deprecation")
     static Fencing omniPaxosFencing(
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<Leadership> omniPaxosLeadership,
@@ -104,6 +105,7 @@ class FencingConfiguration {
     }
 
     @Bean
+    @SuppressWarnings("deprecation")
     static ApplicationListener<ContextRefreshedEvent> omniPaxosExecutorCheck(
             PropagationPostProcessor omniPaxosPropagationPostProcessor, ConfigurableApplicationContext context) {
         return event -> {

@@ -90,6 +90,7 @@ class JobConfiguration {
     @Lazy
     @ConditionalOnMissingBean
     @Nullable
+    @SuppressWarnings("deprecation")
     ScheduledJobs omniPaxosScheduledJobs(
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<ServiceLog> omniPaxosNode,

@@ -81,6 +81,7 @@ class NodeLifecycleConfiguration {
     }
 
     @Bean
+    @SuppressWarnings("deprecation")
     RefreshGate omniPaxosRefreshGate(
             LeadershipCallbacks omniPaxosLeadershipCallbacks, ConfigurableApplicationContext context) {
         RefreshGate gate = new RefreshGate(context);

@@ -161,7 +161,12 @@ public final class LeadershipCallbacks implements LeadershipListener {
         });
     }
 
-    /** Sets an action that precedes each election and change of any leadership, and may block. Not meant for applications. */
+    /**
+     * Sets an action that precedes each election and change of any leadership, and may block.
+     *
+     * @deprecated Only for the library: another gate would replace the one that delays callbacks at startup.
+     */
+    @Deprecated(since = "0.6.0")
     public void setGate(Runnable action) {
         gate.set(action);
     }

@@ -339,6 +339,7 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public @Nullable SlotTable<Poll> slots() {
         return hasSlots ? this : null;
     }

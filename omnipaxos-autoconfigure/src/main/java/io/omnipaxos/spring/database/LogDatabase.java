@@ -121,7 +121,12 @@ public final class LogDatabase {
                 hasLockTable);
     }
 
-    /** Returns the qualified prefix of the tables if the transactions of a data source can verify lock slots, or null. Not API. */
+    /**
+     * Returns the qualified prefix of the tables if the transactions of a data source can verify lock slots, or null.
+     *
+     * @deprecated Only for the library, which uses it to choose how a transaction is fenced.
+     */
+    @Deprecated(since = "0.6.0")
     public @Nullable String prefixForFencing(DataSource transactional) {
         return fencesInSlots && transactional == dataSource ? names.qualifiedPrefix() : null;
     }

@@ -329,6 +329,7 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
         }
     }
 
+    @SuppressWarnings("deprecation")
     private void start(Preparation preparation, @Nullable ClusterConfiguration told) {
         OmniPaxosNode node = preparation.node(told);
         try {

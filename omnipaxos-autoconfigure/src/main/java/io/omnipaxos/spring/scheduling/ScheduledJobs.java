@@ -81,7 +81,12 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         this(log, records, leadership, leaderships, calls, gracePeriod, directory, pid -> false);
     }
 
-    /** For the auto-configuration, which supplies the names of the nodes, and which of them respond. Not API. */
+    /**
+     * For the auto-configuration, which supplies the names of the nodes, and which of them respond.
+     *
+     * @deprecated Only for the library: it takes an internal type. Applications inject the bean.
+     */
+    @Deprecated(since = "0.6.0")
     public ScheduledJobs(
             ServiceLog log,
             JobService records,
@@ -112,7 +117,12 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
         this.jobs = new NodeJobs(environment, leadership, leaderships, null);
     }
 
-    /** Not API. */
+    /**
+     * Returns the jobs of this node.
+     *
+     * @deprecated Only for the library: it returns an internal type, which can change in any release.
+     */
+    @Deprecated(since = "0.6.0")
     public NodeJobs node() {
         return jobs;
     }

@@ -86,6 +86,7 @@ class OverviewTests {
     private Overview overview;
 
     @BeforeEach
+    @SuppressWarnings("deprecation")
     void create() {
         when(jobs.all())
                 .then(call -> statuses.values().stream()

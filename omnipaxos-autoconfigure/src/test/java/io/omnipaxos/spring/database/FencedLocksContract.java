@@ -90,6 +90,7 @@ abstract class FencedLocksContract {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void uncontendedLockIsGrantedInTheExpectedWay() {
         try (FencedLock lock = first.lock("uncontended")) {
             assertThat(first.coordinator().slotOf(lock.key(), lock.fencingToken()) != null)

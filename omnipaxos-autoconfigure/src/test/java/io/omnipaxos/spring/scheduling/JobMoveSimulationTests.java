@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A job that the cluster's leader and the holder of a name both declare, as in a deployment that changes its name. */
+@SuppressWarnings("deprecation")
 class JobMoveSimulationTests {
 
     private static final String MINUTELY = "0 * * * * *";

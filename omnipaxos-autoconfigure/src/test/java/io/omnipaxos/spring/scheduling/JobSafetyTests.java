@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reruns, cancellation, shared times, changes of the name and of the feature level together, in virtual time. */
+@SuppressWarnings("deprecation")
 class JobSafetyTests {
 
     private static final String MINUTELY = "0 * * * * *";

@@ -25,6 +25,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Keyed jobs in virtual time, which begins at 00:00:00. Keys are listed every five seconds, and removed after a minute. */
 @ExtendWith(OutputCaptureExtension.class)
+@SuppressWarnings("deprecation")
 class KeyedJobSimulationTests {
 
     private final KeyedCluster keys = new KeyedCluster(Duration.ofMillis(500));

@@ -36,6 +36,7 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 
 /** Jobs sleep between their times, and many due ones share a scheduler. */
+@SuppressWarnings("deprecation")
 class ManyJobsTests {
 
     private static final String NIGHTLY = "0 0 3 * * *";

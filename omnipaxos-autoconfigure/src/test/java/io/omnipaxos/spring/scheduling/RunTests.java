@@ -60,6 +60,7 @@ import org.springframework.transaction.annotation.Transactional;
 import reactor.core.publisher.Mono;
 
 /** The life of a run on a real node, with Spring's schedulers and advice. */
+@SuppressWarnings("deprecation")
 class RunTests {
 
     private static final String RARELY = "0 0 0 29 2 *";

@@ -96,6 +96,7 @@ final class DatabaseLog implements Log, DatabaseReplica.Listener {
     // the loop's
     private boolean candidate;
 
+    @SuppressWarnings("deprecation")
     DatabaseLog(NodeRuntime runtime, LogTables tables, Participant self, LongSupplier ids, DatabaseSource source) {
         this.runtime = runtime;
         this.view = runtime.node().view();

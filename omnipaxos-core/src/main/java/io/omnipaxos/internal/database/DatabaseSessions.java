@@ -77,6 +77,7 @@ final class DatabaseSessions implements SessionLog {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public @Nullable Slots slots() {
         return slots;
     }

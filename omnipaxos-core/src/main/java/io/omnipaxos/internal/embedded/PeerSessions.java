@@ -140,6 +140,7 @@ final class PeerSessions implements SessionLog {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public boolean hasSlowDisk() {
         return disk.lags();
     }

@@ -309,6 +309,7 @@ public final class LocalLeadership implements Leadership {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public boolean isLeader() {
         boolean leads = admitsWork();
         if (!leads) {
@@ -351,6 +352,7 @@ public final class LocalLeadership implements Leadership {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public boolean holdsLease(long fencingToken) {
         boolean holds = leaseState(fencingToken) == LeaseState.HELD;
         if (!holds && admissions.findBoundToken().equals(OptionalLong.of(fencingToken))) {
