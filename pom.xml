@@ -49,6 +49,7 @@
         <module>benchmarks</module>
         <module>integration-tests/companions</module>
         <module>integration-tests/reactive</module>
+        <module>integration-tests/compatibility</module>
         <module>integration-tests/fault-suite</module>
         <module>release</module>
     </modules>

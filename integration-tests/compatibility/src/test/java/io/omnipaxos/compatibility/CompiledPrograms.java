@@ -1,0 +1,68 @@
+package io.omnipaxos.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.springframework.util.FileSystemUtils;
+
+/** The class files of one release's programs. They are compiled once, against the jars of that release. */
+record CompiledPrograms(Path classes, List<String> classNames) {
+
+    private static final Map<Library, CompiledPrograms> COMPILED = new ConcurrentHashMap<>();
+
+    static CompiledPrograms of(Library release) {
+        return COMPILED.computeIfAbsent(release, absent -> {
+            try {
+                return compile(release);
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        });
+    }
+
+    private static CompiledPrograms compile(Library release) throws IOException {
+        Path root = Path.of("src", release.version(), "java");
+        Path classes = Path.of("target", "programs", release.version()).toAbsolutePath();
+        FileSystemUtils.deleteRecursively(classes);
+        List<String> arguments =
+                new ArrayList<>(List.of("--release=17", "-encoding", "UTF-8", "-parameters", "-proc:none"));
+        // The manifests of some dependencies name absent jars.
+        arguments.addAll(List.of("-Xlint:" + System.getProperty("javac.lint", "all") + ",-path", "-Werror"));
+        arguments.addAll(List.of("-d", classes.toString(), "-cp", release.classPath(List.of())));
+        arguments.addAll(files(Path.of("src", "support", "java"), ".java"));
+        arguments.addAll(files(root, ".java"));
+
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+        int exitCode =
+                ToolProvider.findFirst("javac").orElseThrow().run(writer, writer, arguments.toArray(String[]::new));
+        assertThat(exitCode).as("%s", output).isZero();
+
+        List<String> names = files(root, "Program.java").stream()
+                .map(file -> root.relativize(Path.of(file)).toString())
+                .map(file -> file.replace(".java", "").replace(File.separatorChar, '.'))
+                .toList();
+        return new CompiledPrograms(classes, names);
+    }
+
+    private static List<String> files(Path root, String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.map(Path::toString)
+                    .filter(file -> file.endsWith(suffix))
+                    .sorted()
+                    .toList();
+        }
+    }
+}

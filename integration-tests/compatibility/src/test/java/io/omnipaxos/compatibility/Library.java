@@ -1,0 +1,50 @@
+package io.omnipaxos.compatibility;
+
+import io.omnipaxos.apply.Services;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A version of the library, with the newest feature level that it has in each mode. */
+record Library(String version, List<Path> jars, int embeddedLevel, int databaseLevel) {
+
+    static final List<Library> RELEASES = List.of(released("0.4.0", 3, 3), released("0.5.0", 3, 4));
+
+    static Library current() {
+        List<Path> jars = testClassPath().filter(Library::isLibrary).toList();
+        return new Library("current", jars, Services.OPERATIONS_LEVEL, Services.LOCK_SLOTS_LEVEL);
+    }
+
+    private static Library released(String version, int embeddedLevel, int databaseLevel) {
+        Path directory =
+                Path.of("../../omnipaxos-autoconfigure/src/released", version).toAbsolutePath();
+        List<Path> jars = Stream.of("core", "transport-http", "autoconfigure", "spring-boot-starter-test")
+                .map(module -> directory.resolve("omnipaxos-" + module + "-" + version + ".jar"))
+                .toList();
+        return new Library(version, jars, embeddedLevel, databaseLevel);
+    }
+
+    /** Returns a class path with the given directories, only this version of the library, and the other test dependencies. */
+    String classPath(List<Path> directories) {
+        return Stream.of(directories.stream(), jars.stream(), testClassPath().filter(entry -> !isLibrary(entry)))
+                .flatMap(entries -> entries)
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    @Override
+    public String toString() {
+        return version;
+    }
+
+    private static Stream<Path> testClassPath() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toAbsolutePath());
+    }
+
+    private static boolean isLibrary(Path entry) {
+        return entry.getFileName().toString().matches("classes|omnipaxos-.*\\.jar");
+    }
+}

@@ -1,0 +1,123 @@
+package io.omnipaxos.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.omnipaxos.fixtures.ChildProcess;
+import io.omnipaxos.fixtures.DatabaseServer;
+import io.omnipaxos.fixtures.MariaDbServer;
+import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.spring.FreePorts;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.springframework.util.FileSystemUtils;
+import redis.embedded.RedisServer;
+
+/** Runs programs in one JVM with its own servers. The system property {@code programs} selects them by a part of their name. */
+final class ProgramRun {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+    private final Library library;
+    private final DatabaseServer database;
+    private final Path directory;
+
+    private ProgramRun(Library library, String product, DatabaseServer database) {
+        this.library = library;
+        this.database = database;
+        this.directory =
+                Path.of("target", "runs", library.version() + "-" + product).toAbsolutePath();
+    }
+
+    static ProgramRun onPostgres(Library library) {
+        return new ProgramRun(library, "postgres", new PostgresServer("max_connections=400", "fsync=off"));
+    }
+
+    static ProgramRun onMariaDb(Library library) {
+        return new ProgramRun(library, "mariadb", new MariaDbServer("--max-connections=400"));
+    }
+
+    /** Runs the programs of the releases, and returns a test for each result. */
+    Stream<DynamicTest> run(List<Library> releases) throws IOException {
+        assumeTrue(database.isInstalled(), "the database server is not installed");
+        List<CompiledPrograms> programs =
+                releases.stream().map(CompiledPrograms::of).toList();
+        List<String> names = programs.stream()
+                .flatMap(compiled -> compiled.classNames().stream())
+                .filter(name -> name.contains(System.getProperty("programs", "")))
+                .toList();
+        FileSystemUtils.deleteRecursively(directory);
+        Files.createDirectories(directory);
+
+        execute(
+                library.classPath(
+                        programs.stream().map(CompiledPrograms::classes).toList()),
+                names);
+
+        Properties failures = new Properties();
+        try (Reader reader = Files.newBufferedReader(directory.resolve("results.properties"))) {
+            failures.load(reader);
+        }
+        Set<String> tests = failures.stringPropertyNames();
+        assertThat(names)
+                .as("programs with results")
+                .allMatch(name -> tests.stream().anyMatch(test -> test.startsWith(name)));
+        return tests.stream().sorted().map(test -> report(test, failures.getProperty(test)));
+    }
+
+    private void execute(String classPath, List<String> names) throws IOException {
+        int redisPort = FreePorts.one();
+        RedisServer redis = RedisServer.newRedisServer()
+                .port(redisPort)
+                .bind("127.0.0.1")
+                .setting("save \"\"")
+                .build();
+        List<String> command = ChildProcess.java();
+        command.addAll(List.of(
+                // Rare collections, because each one pauses all nodes.
+                "-Xms640m",
+                "-Xmx640m",
+                "-XX:MetaspaceSize=256m",
+                "-XX:ReservedCodeCacheSize=160m",
+                "-Dspring.main.banner-mode=off",
+                "-Dspring.data.redis.host=127.0.0.1",
+                "-Dspring.data.redis.port=" + redisPort,
+                "-Dprograms.database-url=" + database.url(database.administrator()),
+                "-Dprograms.level.embedded=" + library.embeddedLevel(),
+                "-Dprograms.level.database=" + library.databaseLevel()));
+        command.addAll(List.of("-cp", classPath, "com.example.support.Runner"));
+        command.addAll(names);
+        try (database) {
+            redis.start();
+            database.create();
+            try (ChildProcess process =
+                    ChildProcess.start(new ProcessBuilder(command).directory(directory.toFile()), log())) {
+                assertThat(process.awaitExit(TIMEOUT))
+                        .as(() -> ChildProcess.tail(log()))
+                        .isZero();
+            }
+        } finally {
+            redis.stop();
+        }
+    }
+
+    private DynamicTest report(String test, String failure) {
+        return DynamicTest.dynamicTest(
+                test,
+                () -> assertThat(failure)
+                        .withFailMessage("%s: %s%nSee %s", test, failure, log())
+                        .isEmpty());
+    }
+
+    private Path log() {
+        return directory.resolve("output.log");
+    }
+}

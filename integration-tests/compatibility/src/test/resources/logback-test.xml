@@ -1,0 +1,12 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<configuration>
+    <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+        <encoder>
+            <pattern>%d{HH:mm:ss.SSS} %level [%thread] %logger{0}: %message%n</pattern>
+        </encoder>
+    </appender>
+    <logger name="io.omnipaxos" level="INFO"/>
+    <root level="WARN">
+        <appender-ref ref="console"/>
+    </root>
+</configuration>
