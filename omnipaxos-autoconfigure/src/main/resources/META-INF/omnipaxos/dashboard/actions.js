@@ -3,6 +3,8 @@ import { byId, h, update } from './dom.js';
 import { post } from './server.js';
 import { capitalized, inWords } from './text.js';
 
+export const OPT_IN = 'restrict this page to operators and set omnipaxos.dashboard.direct-actions=true';
+
 const NOTICE_MILLIS = 8000;
 const RETRIES_PER_NODE = 5;
 const TONES = { DONE: 'good', CONTINUES: 'warn' };
@@ -30,14 +32,16 @@ function confirm({ question, consequence, label, confirmLabel = label, isDestruc
 }
 
 function explain(failure, { endpoint }) {
-  if (endpoint && (failure.isDenied || failure.status === 404)) {
-    return `The request to the actuator endpoint was refused (${failure.message}). Your login has expired or lacks the permission, or a proxy blocks the endpoint. `
-      + 'If access to this page should permit actions, restrict it to operators, and set omnipaxos.dashboard.direct-actions=true.';
+  const unknown = `The outcome is unknown (${failure.message}). Check the state before you try again.`;
+  if (endpoint) {
+    const result = failure.isDenied || [404, 405].includes(failure.status) ? `The action was refused (${failure.message}).` : unknown;
+    return `${result} Actions go to the actuator endpoint, which must be reachable and accept your login and this page's CSRF token. `
+      + `To permit actions without it, ${OPT_IN}.`;
   }
   return failure.isDenied ? `The application refused the action (${failure.message}). Your login has expired or lacks the permission. `
       + 'Behind a proxy, also check that the path of the session cookie covers this page, and that sessions are shared or sticky.'
     : failure.status === 405 ? 'The node that responded is read-only. Nothing was changed.'
-    : `The outcome is unknown (${failure.message}). Check the state before you try again.`;
+    : unknown;
 }
 
 async function perform(action, { cluster, onChange }) {

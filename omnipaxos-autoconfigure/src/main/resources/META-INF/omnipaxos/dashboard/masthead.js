@@ -1,4 +1,5 @@
 /** The bar on top of the page: the cluster's name, the views, and where the data comes from. */
+import { OPT_IN } from './actions.js';
 import { h } from './dom.js';
 import { linkTo } from './route.js';
 import { count, zone } from './text.js';
@@ -17,7 +18,7 @@ function tabsOf({ counts, members, isEmbedded }) {
 export function masthead(cluster, view) {
   const current = view === 'job' ? 'jobs' : view;
   const source = cluster.responders.length > 1 ? count(cluster.responders.length, 'node') : cluster.node.name;
-  const readOnly = cluster.needsOptIn ? 'read-only without omnipaxos.dashboard.direct-actions' : 'read-only';
+  const readOnly = cluster.needsOptIn ? `read-only (for actions, ${OPT_IN})` : 'read-only';
   return [
     h('h1', 'OmniPaxos ', cluster.clusterId !== 'omnipaxos' && h('span', cluster.clusterId)),
     h('nav', { 'aria-label': 'Views' }, tabsOf(cluster).map(([target, label, number]) =>

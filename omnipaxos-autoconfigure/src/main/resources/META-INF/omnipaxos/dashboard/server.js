@@ -67,13 +67,17 @@ export function read(section, params = {}) {
   return get(`data/${section}${queryOf(params)}`, text => text);
 }
 
-/** Spring Security requires its token with each change, if the application has it. */
-async function csrfHeader() {
+/**
+ * Returns the headers to try in turn for Spring Security's CSRF token, if the application has one. It usually expects the masked token,
+ * but its setup for single-page applications expects the value of the cookie.
+ */
+async function csrfHeaders() {
   const { status, text } = await send('csrf');
-  const token = status === 200 ? parse(text) : null;
-  // The application's JSON mapper decides the name of the field.
-  const name = token?.headerName ?? token?.header_name;
-  return name ? { [name]: token.token } : {};
+  // The application's JSON mapper decides the names of the fields.
+  const fields = Object.entries((status === 200 && parse(text)) || {});
+  const [name, token] = [/^header.?name$/i, /^token$/i].map(pattern => fields.find(([field]) => pattern.test(field))?.[1]);
+  const cookie = /(?:^|; )XSRF-TOKEN=([^;]+)/.exec(document.cookie)?.[1];
+  return name ? [...new Set([token, cookie ?? token])].map(value => ({ [name]: value })) : [{}];
 }
 
 /**
@@ -103,14 +107,18 @@ function actionRequest({ action, ...fields }, endpoint, csrf) {
  * repeated up to `retries` times, because a load balancer may give the next request to that node.
  */
 export async function post(fields, { endpoint }, retries) {
-  const { path, ...request } = actionRequest(fields, endpoint, await csrfHeader());
-  for (let left = retries; ; left--) {
+  const tokens = await csrfHeaders();
+  for (let left = retries; ;) {
+    const { path, ...request } = actionRequest(fields, endpoint, tokens[0]);
     const { status, text } = await send(path, { method: 'POST', ...request }, ACTION_MILLIS);
     const answer = parse(text);
     if (!answer?.outcome) {
-      throw new RequestFailure(status);
-    }
-    if (answer.outcome !== 'REFUSED' || !answer.leader || left <= 0) {
+      const failure = new RequestFailure(status);
+      tokens.shift();
+      if (!failure.isDenied || tokens.length === 0) {
+        throw failure;
+      }
+    } else if (answer.outcome !== 'REFUSED' || !answer.leader || left-- <= 0) {
       return answer;
     }
   }

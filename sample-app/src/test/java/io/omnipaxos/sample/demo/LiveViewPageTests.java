@@ -17,6 +17,9 @@ import io.omnipaxos.spring.actuate.NodeDescription.LeaderDescription;
 import io.omnipaxos.spring.actuate.NodeDescription.LogDescription;
 import io.omnipaxos.spring.actuate.PeerDescription;
 import io.omnipaxos.spring.dashboard.DashboardController;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +65,7 @@ class LiveViewPageTests {
     private static volatile NodeDescription node;
     private static volatile int status;
     private static volatile boolean direct;
+    private static volatile boolean requiresCookieToken;
     private static volatile String endpoint;
 
     @AutoClose
@@ -74,6 +78,26 @@ class LiveViewPageTests {
         @Bean
         DashboardController dashboard() {
             return new DashboardController(() -> node, () -> List.of(WORK), Duration.ofMillis(500), "", null);
+        }
+
+        /** Like Spring Security's setup for single-page applications, it offers a masked token but expects the cookie's value. */
+        @Bean
+        Filter csrf() {
+            return (request, response, chain) -> {
+                if (requiresCookieToken
+                        && request instanceof HttpServletRequest in
+                        && response instanceof HttpServletResponse out) {
+                    in.setAttribute(
+                            "org.springframework.security.web.csrf.CsrfToken",
+                            Map.of("HeaderName", "X-XSRF-TOKEN", "Token", "masked"));
+                    out.addHeader("Set-Cookie", "XSRF-TOKEN=plain; Path=/");
+                    if (in.getMethod().equals("POST") && !"plain".equals(in.getHeader("X-XSRF-TOKEN"))) {
+                        out.setStatus(403);
+                        return;
+                    }
+                }
+                chain.doFilter(request, response);
+            };
         }
 
         @Bean
@@ -120,6 +144,7 @@ class LiveViewPageTests {
         node = node(2, "http://127.0.0.1:1/app");
         status = 200;
         direct = true;
+        requiresCookieToken = false;
         endpoint = null;
         ACTIONS.clear();
         expectedErrors = browser.errors().size();
@@ -287,6 +312,20 @@ class LiveViewPageTests {
         view.awaitText("#outcome", "HTTP 404", "omnipaxos.dashboard.direct-actions");
         assertThat(ACTIONS).isEmpty();
         view.eventually(() -> assertThat(browser.errors()).last().asString().contains("/app/blocked"));
+        expectedErrors++;
+    }
+
+    @Test
+    void anActionIsSentWithTheCsrfCookieIfTheMaskedTokenIsRefused() throws Exception {
+        requiresCookieToken = true;
+        visit("#job?job=billing");
+
+        view.click("#job", "Pause");
+        view.click("dialog", "Pause");
+
+        view.awaitText("#outcome", "Continues");
+        assertThat(ACTIONS).containsExactly("pause-job {job=billing}");
+        view.eventually(() -> assertThat(browser.errors()).last().asString().contains("403", "pause-job"));
         expectedErrors++;
     }
 
