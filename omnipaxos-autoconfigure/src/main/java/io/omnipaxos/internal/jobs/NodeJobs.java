@@ -59,19 +59,22 @@ public final class NodeJobs implements AutoCloseable {
     private final BulkReruns reruns;
     private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
-    private volatile Clock clock = Clock.systemUTC();
+    private volatile Clock clock;
     private long ticks;
 
     /**
      * Starts nothing until the first job is declared.
      *
      * @param timer the executor of the jobs' thread, or null if the caller invokes {@link #tick}
+     * @param clock applies until the first job is declared
      */
     public NodeJobs(
             JobEnvironment environment,
             Leadership leadership,
             Leaderships named,
-            @Nullable ScheduledExecutorService timer) {
+            @Nullable ScheduledExecutorService timer,
+            Clock clock) {
+        this.clock = clock;
         this.environment = environment;
         this.leaderships = new LeadershipResolver(() -> leadership, () -> named);
         this.timer = timer;

@@ -19,6 +19,7 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -108,13 +109,13 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
                 gracePeriod,
                 directory,
                 inContact);
-        this.jobs = new NodeJobs(environment, leadership, leaderships, thread);
+        this.jobs = new NodeJobs(environment, leadership, leaderships, thread, Clock.systemUTC());
     }
 
     /** For tests, which call {@link NodeJobs#tick} themselves. */
-    ScheduledJobs(JobEnvironment environment, Leadership leadership, Leaderships leaderships) {
+    ScheduledJobs(JobEnvironment environment, Leadership leadership, Leaderships leaderships, Clock clock) {
         this.environment = environment;
-        this.jobs = new NodeJobs(environment, leadership, leaderships, null);
+        this.jobs = new NodeJobs(environment, leadership, leaderships, null, clock);
     }
 
     /**

@@ -64,7 +64,14 @@ final class JobLedger {
     boolean mayBeLacking;
     long clockJumpedAt = LONG_AGO;
     long lastCancel = LONG_AGO;
+    long periodResetAt = LONG_AGO;
     long lastWrite = LONG_AGO;
+
+    /** When a run of a former leadership could last give a sign of life. */
+    long lastForeignWork = LONG_AGO;
+
+    /** The record lacks a usual schedule. After a change, that lasts until the next adoption. */
+    private final Periods replaced;
 
     private final JobWorld world;
     private final Timeline time;
@@ -73,6 +80,7 @@ final class JobLedger {
     private final Map<String, Long> firstCursors = new HashMap<>();
     private final Queue<Long> recentWrites = new ArrayDeque<>();
     private long adoptedAt = LONG_AGO;
+    private long lastClaim = LONG_AGO;
     private final Set<WorldNode> adopters = new HashSet<>();
     private JobRecord before = JobRecord.EMPTY;
     private long coldStartAt = LONG_AGO;
@@ -106,6 +114,7 @@ final class JobLedger {
         requests = new Periods(time);
         attended = new Periods(time);
         changes = new Periods(time);
+        replaced = new Periods(time);
         world.jobs.put(name, this);
     }
 
@@ -205,7 +214,14 @@ final class JobLedger {
         recentWrites.removeIf(at -> at < time.now - 5000);
         int limit = world.faults.since(time.now - 10_000) ? 60 : 12;
         time.check(
-                recentWrites.size() <= limit + 6 * runs.atWork().size() || command instanceof JobCommand.Remove,
+                recentWrites.size()
+                                <= limit
+                                        + 6
+                                                * runs.calls.stream()
+                                                        .filter(call -> call.isAtWork()
+                                                                || Math.abs(time.now - call.ended) < 5000)
+                                                        .count()
+                        || command instanceof JobCommand.Remove,
                 "too many writes",
                 name);
     }
@@ -275,6 +291,14 @@ final class JobLedger {
                 ? adoptions + 1
                 : 1;
         time.check(adoptions <= 3, "the job is adopted again and again", name);
+        if (adopt.schedules().stream().anyMatch(JobCommand.Declared::reset)) {
+            periodResetAt = time.now;
+        }
+        replaced.set(!adopt.schedules().stream()
+                        .map(declared -> Cadence.of(declared.key()))
+                        .toList()
+                        .containsAll(cadences)
+                && changes.since(LONG_AGO));
         adoptedToken = token;
         adoptedAt = time.now;
         adopt.schedules().forEach(declared -> firstCursors.putIfAbsent(declared.key(), declared.cursor()));
@@ -355,9 +379,12 @@ final class JobLedger {
                         || !node.scheduler.full.covers(claimed.sentAt - 20, claimed.sentAt + 1)
                         || world.jobs.size() > JobTicker.CLAIM_AHEAD_THRESHOLD
                         || node.scheduler.spares > 0
+                        // A spare thread that is taken back still finishes its wait for a claim.
+                        || node.scheduler.resizedAt > claimed.sentAt - world.reaction()
                         || node.silence.since(claimed.sentAt - 20),
                 "a claim without a free thread",
                 claim);
+        lastClaim = time.now;
         claims.add(claimed);
         open.add(claimed);
         byId.put(claimed.id, claimed);
@@ -373,6 +400,9 @@ final class JobLedger {
         }
         WorldNode node = claimed.node;
         boolean isCatchUp = claim.trigger() == Trigger.CATCH_UP;
+        // A catch-up that any leader has deferred starts as an ordinary run.
+        boolean isDeferredCatchUp =
+                catchesUp && before.schedule(claim.schedule()).deferredUntil() > due + GRACE;
         time.check(
                 !isCatchUp
                         || claimed.sentAt - due > GRACE
@@ -386,6 +416,7 @@ final class JobLedger {
                 claim);
         time.check(
                 isCatchUp
+                        || isDeferredCatchUp
                         || catchUpOwedSince == NEVER
                         || isDisturbedSince(catchUpOwedSince - 100)
                         || pauses.since(catchUpOwedSince)
@@ -401,9 +432,11 @@ final class JobLedger {
                                 .noneMatch(
                                         call -> call.ended > due - 1000 && (isKey() || cadence.equals(call.cadence))))
                 && !node.scheduler.full.since(due - 1000);
+        // While a run is in progress, the job steps with each tick instead of setting an alarm.
+        long ticks = (cadences.size() - 1) * 2L + (overlaps && runs.occupied.since(due - JobWorld.TICK) ? 1 : 0);
         time.check(
                 !wasFree
-                        || claimed.sentAt - due < 100 + 4 * world.latency + (cadences.size() - 1) * 2 * JobWorld.TICK
+                        || claimed.sentAt - due < 100 + 4 * world.latency + ticks * JobWorld.TICK
                         || world.isSlow()
                         || isDisturbedSince(due - 2 * GRACE)
                         || pauses.since(due - 1000),
@@ -425,11 +458,7 @@ final class JobLedger {
                 "a time of a pause is caught up",
                 claim);
         time.check(
-                isKey()
-                        || isCatchUp
-                        || (catchesUp && node.scheduler.full.lastedSince(due))
-                        || (catchesUp && runs.slow.since(due))
-                        || !unled(due - 3500 - 2 * world.latency, due + GRACE + 1000),
+                isKey() || isCatchUp || isDeferredCatchUp || !unled(due - 3500 - 2 * world.latency, due + GRACE + 1000),
                 "a time starts after the grace period",
                 claim);
         time.check(
@@ -449,6 +478,7 @@ final class JobLedger {
                         && Math.min(call.ended, call.stopped) > due + 500;
                 time.check(
                         !isDuring
+                                || hasWaitedSince(other.claim.scheduledAt() - 2 * GRACE)
                                 || world.faults.since(other.claim.scheduledAt() - 2 * GRACE)
                                 || world.drains.since(other.claim.scheduledAt() - 2 * GRACE),
                         "a time that passed during a run starts",
@@ -459,14 +489,29 @@ final class JobLedger {
                 claimed.sentAt - due < cadence.millis() + world.reaction()
                         || overlaps
                         || world.isSlow()
+                        || hasWaitedSince(due - 2 * GRACE)
                         || world.faults.since(due - 2 * GRACE)
                         || world.drains.since(due - 2 * GRACE),
                 "a late time starts although a later one is due",
                 claim);
     }
 
+    /** The wait for a former leader's run is a gap. If the record has dropped the run, only its silence ends the wait. */
+    boolean hasWaitedSince(long from) {
+        return lastForeignWork + 7000 >= from;
+    }
+
     boolean isDisturbedSince(long from) {
-        return world.faults.since(from) || world.drains.since(from) || changes.since(from);
+        return hasWaitedSince(from) || world.faults.since(from) || world.drains.since(from) || changes.since(from);
+    }
+
+    /** Whether the claims of other jobs can reserve all threads. */
+    boolean competesForThreads() {
+        return world.jobs.values().stream()
+                        .filter(other -> other != this)
+                        .mapToInt(other -> other.cadences.size())
+                        .sum()
+                >= world.threads;
     }
 
     private boolean unled(long from, long to) {
@@ -482,6 +527,7 @@ final class JobLedger {
             boolean undisturbed = !world.faults.since(due - cadence.millis() - 5000)
                     && !world.drains.since(due - cadence.millis() - 5000)
                     && !runs.slow.since(due - cadence.millis())
+                    && !hasWaitedSince(due - cadence.millis())
                     && !claimed.node.scheduler.full.lastedSince(due - cadence.millis())
                     && !pauses.since(due - cadence.millis())
                     && !world.isSlow()
@@ -543,10 +589,33 @@ final class JobLedger {
             }
             time.check(times.count() == (times.last() - times.first()) / cadence.millis() + 1, "a wrong count", times);
         }
+        time.check(
+                times.reason() == PassedTimes.Reason.PREVIOUS_RUN
+                        || times.reason() == PassedTimes.Reason.PAUSED
+                        || !isDuringOwnRun(times.first(), cadence, node),
+                "a period that began during a run has another reason",
+                name,
+                times);
         // Periods that are passed over together have the reason of the first.
         for (long due : new long[] {times.first(), cadence.isCron() ? times.last() : times.first()}) {
             time.check(isTrue(times.reason(), due, cadence, node), "a wrong reason", name, Timeline.text(due), times);
         }
+    }
+
+    /** Whether a rate was due during the job's last call, and the node has made that call and attempted no claim since. */
+    private boolean isDuringOwnRun(long due, Cadence cadence, WorldNode node) {
+        RunChecks.Call last = runs.calls.isEmpty() ? null : runs.calls.get(runs.calls.size() - 1);
+        return cadence.kind() == Cadence.Kind.RATE
+                && !overlaps
+                && last != null
+                && last.isScheduled()
+                && cadence.equals(last.cadence)
+                && last.lease.node == node
+                && last.began < due
+                && due < Math.min(last.ended, last.stopped)
+                && lastClaim <= last.began
+                && !world.logFaults.since(last.began)
+                && !changes.since(last.began);
     }
 
     private boolean isTrue(PassedTimes.Reason reason, long due, Cadence cadence, WorldNode node) {
@@ -565,7 +634,10 @@ final class JobLedger {
                 && (disturbed || runs.occupied.since(before))
                 && !(cadence.isCron()
                         && !changes.since(before)
-                        && attended.touches(Math.max(due + 1000, time.now - GRACE + 4000), NEVER)
+
+                        // A leader defers a time once it has waited for a tenth of the grace period, and checks that as
+                        // often.
+                        && attended.lastedSince(Math.max(due + 1000, time.now - GRACE + 4000), 2 * GRACE / 10 + 500)
                         && !world.isSlow()
                         && !isKey());
         return switch (reason) {
@@ -576,7 +648,13 @@ final class JobLedger {
             case DISABLED -> changes.since(before) || !cadences.contains(cadence) || (lockedElsewhere && disturbed);
             case NO_LEADER -> missed;
             case NOT_DECLARED ->
-                missed && (changes.since(LONG_AGO) || world.jobs.size() > 1 || !unled(due - 15_000, time.now - GRACE));
+                missed
+                        && (changes.since(LONG_AGO)
+                                || world.jobs.size() > 1
+                                // To a follower, a leader that cannot write its adoption seems to lack the job.
+                                || world.everyNode.values().stream()
+                                        .anyMatch(other -> other != node && other.refused.lastedSince(due, 10_000))
+                                || !unled(due - 15_000, time.now - GRACE));
             case PREVIOUS_RUN ->
                 overlaps && cadence.isCron()
                         ? disturbed || isDisturbedSince(due - 2 * GRACE) || slowLog
@@ -587,9 +665,16 @@ final class JobLedger {
                                         || !cadence.isCron());
             case SCHEDULER_BUSY ->
                 time.now - due >= cadence.millis()
-                        && !unled(due - 300, due + 300)
+
+                        // Until its first run, a key does not miss a period that ends under a holder.
+                        && (isKey() && !cadence.isCron() && claims.isEmpty()
+                                ? !unled(due - 300, due + cadence.millis() + 300)
+                                : !unled(due - 300, due + 300))
                         && !node.frozen.covers(due - 300, due + 4500)
-                        && (delayed || runs.occupied.lastedSince(before));
+                        && (delayed
+                                || runs.occupied.lastedSince(before)
+                                // A failed claim of another job reserves a thread until it is returned.
+                                || (node.refused.since(before) && competesForThreads()));
         };
     }
 
@@ -634,12 +719,17 @@ final class JobLedger {
                 .map(claimed -> claimed.claim.scheduledAt())
                 .collect(Collectors.toSet());
         long end = time.now - cadence.millis() - 5000 - 4 * world.reaction();
+        ScheduleRecord schedule = record().schedule(key);
+        if (world.isSlow() && schedule != null && schedule.deferredUntil() > time.now - GRACE) {
+            // Slow writes can keep a leader from working off its backlog. Deferred times are still to run.
+            end = Math.min(end, schedule.cursor() + 1);
+        }
         for (long next = cadence.next(firstCursor); next < end; next += cadence.millis()) {
             long due = next;
             time.check(
                     started.contains(due)
                             || passed.stream().anyMatch(times -> times.spans(due))
-                            || changes.touches(due - GRACE, due + GRACE)
+                            || (changes.touches(due - GRACE, due + GRACE) || replaced.touches(due, due))
                                     && (due % 60_000 != 0
                                             || !cadences.get(0).isCron()
                                             || mayBeLacking

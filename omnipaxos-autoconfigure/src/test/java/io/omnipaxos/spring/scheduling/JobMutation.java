@@ -1,14 +1,9 @@
 package io.omnipaxos.spring.scheduling;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-
 /** A deliberate defect of the job engine: a class, a part of it, and what that becomes. The number is a seed that finds it. */
 enum JobMutation {
-    SLOW_WRITES_PASS_OVER_EVERY_TIME(15, "JobPlanner", "!(awaitsClaim && recordsDelay(schedule, adjustment))", "true"),
+    SLOW_WRITES_PASS_OVER_EVERY_TIME(
+            15, "JobPlanner", "!(awaitsClaim && yieldsToClaim(timer, record, schedule, adjustment))", "true"),
     NEW_SCHEDULE_OF_A_KEY_OVERLAPS_THE_OLD(43, "JobPlanner", "policy.isKey() && !runs.isIdle()", "false"),
     ABANDONED_RUN_KEEPS_ITS_TOKEN(
             5, "JobTimeouts", "if (allowsRun()) {\n            tenure.retire(run.token());", "if (allowsRun()) {"),
@@ -43,7 +38,7 @@ enum JobMutation {
             32, "UnfinishedRuns", "policy.waitForUnfinished() && now < deadline(run)", "false"),
     NO_SIGNS_OF_LIFE(52, "UnfinishedRuns", "step.emit(new Effect.Announce(JobCommand.Start.signOfLife(run)));", ""),
     LOWER_TOKEN_ADOPTS(28, "JobAdoption", "return needsHigherToken(record) || ", "return "),
-    FAILOVER_IS_NO_GAP(0, "JobLeadership", "if (admitting && !watched) {", "if (false) {"),
+    FAILOVER_IS_NO_GAP(0, "JobLeadership", "if (begins || (admitting && !watched)) {", "if (false) {"),
     SLOW_WRITES_HOLD_BACK_A_RESULT(351, "JobMachine", "runs.commandsBeforeResult() > 2L * timers.size() + 1", "false"),
     LEADER_SLEEPS_PAST_A_TIME(
             0,
@@ -55,6 +50,9 @@ enum JobMutation {
     DORMANT_KEY_FORGETS_ITS_SEQUENCE(3, "JobWriter", "past.sequence = sequence;", ""),
     PAUSE_OF_THE_PROCESS_IS_NO_GAP(54, "JobLeadership", "gapEnd = clockGap.end();", ""),
     CANCELLATION_DOES_NOT_END_A_WAIT(104, "UnfinishedRuns", "|| run.cancelRequested()", ""),
+    OUTAGE_COUNTS_AS_SILENCE(116, "UnfinishedRuns", "available ? silentIntervals + 1 : 0", "silentIntervals + 1"),
+    FAILURE_IN_AN_OUTAGE_IS_NOT_RERUN(214, "JobRuns", " && !rerunInterrupted", ""),
+    DORMANT_KEY_FORGETS_ITS_LAST_RUN(59, "JobTimer", "past.scheduledUntil = scheduledUntil;", ""),
     OVERDUE_WITHOUT_A_LEADER_IS_SILENT(
             0,
             "OverdueRule",
@@ -62,25 +60,10 @@ enum JobMutation {
             "leader == null || tenure.isDraining() || timers.isEmpty()");
 
     final long seed;
-    private final String type;
-    private final String right;
-    private final String wrong;
+    final EngineChange change;
 
     JobMutation(long seed, String type, String right, String wrong) {
         this.seed = seed;
-        this.type = type;
-        this.right = right;
-        this.wrong = wrong;
-    }
-
-    String fileName() {
-        return type + ".java";
-    }
-
-    /** Fails if the defect no longer fits the source. */
-    String source() throws IOException {
-        String source = Files.readString(Path.of("src/main/java/io/omnipaxos/internal/jobs/engine", fileName()));
-        assertThat(source).as(name()).containsOnlyOnce(right);
-        return source.replace(right, wrong);
+        this.change = new EngineChange(type, right, wrong);
     }
 }

@@ -159,4 +159,8 @@ final class JobWorld {
             candidates.forEach((name, leases) -> assign(name, leases.get(time.random.nextInt(leases.size()))));
         }
     }
+
+    void observeHolders() {
+        unled.set(holders.isEmpty() || outages.isOn());
+    }
 }

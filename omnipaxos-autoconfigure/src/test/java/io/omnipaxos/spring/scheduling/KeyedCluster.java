@@ -189,8 +189,8 @@ final class KeyedCluster {
                     cluster.gracePeriod,
                     new NodeDirectory(process.pid, "node", "", 0),
                     pid -> false);
-            this.jobs =
-                    new ScheduledJobs(environment, process, stub(Leaderships.class, this::names, DynamicNames.class));
+            this.jobs = new ScheduledJobs(
+                    environment, process, stub(Leaderships.class, this::names, DynamicNames.class), process.clock());
             environment.events().sendTo(events::add);
             this.runner = jobs.node()
                     .addKeyed(new KeyedDeclaration(

@@ -85,7 +85,8 @@ class ManyJobsTests {
                         new NodeDirectory(1, "node", "", 0),
                         pid -> false),
                 node,
-                noNames)) {
+                noNames,
+                Clock.systemUTC())) {
             Runnable work = () -> started.complete(null);
             Schedule schedule = new PeriodicSchedule(false, Duration.ofDays(1), Duration.ofMillis(500));
             Clock clock = Clock.systemUTC();

@@ -55,8 +55,12 @@ final class Periods {
 
     /** Whether it has held for longer than a moment at any time since then. */
     boolean lastedSince(long from) {
+        return lastedSince(from, 250);
+    }
+
+    boolean lastedSince(long from, long millis) {
         return periods.stream()
-                .anyMatch(period -> period[1] >= from && Math.min(period[1], time.now) - period[0] >= 250);
+                .anyMatch(period -> period[1] >= from && Math.min(period[1], time.now) - period[0] >= millis);
     }
 
     /** For how long it has held, or zero. */
@@ -70,5 +74,14 @@ final class Periods {
 
     boolean covers(long from, long to) {
         return to <= time.now && periods.stream().anyMatch(period -> period[0] <= from && period[1] >= to);
+    }
+
+    /** Goes back from now by a duration, not counting the time in which the condition has held. */
+    long backOutside(long millis) {
+        long from = time.now - millis;
+        for (int i = periods.size() - 1; i >= 0 && periods.get(i)[1] >= from; i--) {
+            from -= Math.min(periods.get(i)[1], time.now) - periods.get(i)[0];
+        }
+        return from;
     }
 }

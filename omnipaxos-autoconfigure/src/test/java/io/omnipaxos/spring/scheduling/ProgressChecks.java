@@ -36,9 +36,6 @@ final class ProgressChecks {
     private final Periods overdue;
     private long token;
 
-    /** When a run of a former leadership could last give a sign of life. */
-    private long lastForeignWork = LONG_AGO;
-
     ProgressChecks(JobWorld world, JobLedger job) {
         this.world = world;
         this.time = world.time;
@@ -59,8 +56,12 @@ final class ProgressChecks {
             token = holder.assigned;
         }
         served.set(holder != null);
-        if (job.runs.atWork().stream().anyMatch(call -> call.token != token && !call.isAbandoned())) {
-            lastForeignWork = time.now;
+        // Signs of life do not expire during an outage.
+        if ((world.outages.isOn() && job.hasWaitedSince(time.now))
+                || job.runs.atWork().stream()
+                        .anyMatch(call ->
+                                (call.token != token || call.token != call.lease.assigned) && !call.isAbandoned())) {
+            job.lastForeignWork = time.now;
         }
         List<Cadence> cadences = holder == null || job.isKey() ? job.cadences : holder.node.declared.get(job.name);
         long due = due(record, cadences);
@@ -76,7 +77,7 @@ final class ProgressChecks {
                 && !world.logFaults.isOn();
         job.attended.set((settled || drains)
                 && !job.runs.occupied.since(time.now - 300)
-                && lastForeignWork < time.now - 10_000
+                && job.lastForeignWork < time.now - 10_000
                 && !job.pauses.isOn());
         if (settled) {
             checkClaims(holder.node);
@@ -125,7 +126,7 @@ final class ProgressChecks {
         List<RunChecks.Call> atWork = job.runs.atWork();
         return atWork.stream().anyMatch(call -> !call.isAbandoned())
                 || atWork.stream().filter(call -> call.lease.node == node).count() >= 3
-                || lastForeignWork > time.now - 7000 - 2 * world.reaction()
+                || job.lastForeignWork > time.now - 7000 - 2 * world.reaction()
                 || job.waits
                         && job.open().stream()
                                 .anyMatch(claimed -> claimed.id.token() != token
@@ -197,7 +198,10 @@ final class ProgressChecks {
         List<RunChecks.Call> atWork = job.runs.atWork();
         if (job.pauses.hasLasted(1000)) {
             time.check(
-                    cause == null || (cause.isRun() && job.runs.occupied.since(time.now - 7000 - 2 * world.reaction())),
+                    cause == null
+                            || (cause.isRun()
+                                    && (job.runs.occupied.since(time.now - 7000 - 2 * world.reaction())
+                                            || job.hasWaitedSince(time.now))),
                     "a paused job is overdue",
                     node,
                     assessment);
@@ -219,7 +223,14 @@ final class ProgressChecks {
                 && !node.scheduler.full.since(time.now - 3000)
                 && !job.isKey()
                 && node.lease(job.leadership(node)).isLeader()) {
-            time.check(cause == Assessment.Cause.WRITE_FAILED, "the failing log is not the cause", node, assessment);
+            // A claim of another job reserves a thread until it is returned, so this job may not have tried to write.
+
+            time.check(
+                    cause == Assessment.Cause.WRITE_FAILED
+                            || (cause == Assessment.Cause.SCHEDULER_BUSY && job.competesForThreads()),
+                    "the failing log is not the cause",
+                    node,
+                    assessment);
         } else if (served.hasLasted(3000) && atWork.size() == 1 && job.cadences.size() == 1 && !job.overlaps) {
             RunChecks.Call call = atWork.get(0);
             Cadence cadence = job.cadences.get(0);
@@ -249,10 +260,20 @@ final class ProgressChecks {
                     .max()
                     .orElse(360_000);
             next = Math.min(next, call.claimed.sentAt + Math.max(10_000, 10 * longest));
-            time.check(time.now >= next || cause == null, "a run that is on time is reported", node, assessment);
+            // A former leader's run counts as alive until its signs of life have expired.
+            boolean showsFormerRun = assessment.waitingFor() != null && job.hasWaitedSince(time.now);
+            time.check(
+                    time.now >= next || cause == null || showsFormerRun,
+                    "a run that is on time is reported",
+                    node,
+                    assessment);
             time.check(
                     time.now < next + 500
                             || cause == Assessment.Cause.STILL_RUNNING
+                            // A failed write remains the cause until the leader has a reason to write again.
+                            || (cause == Assessment.Cause.WRITE_FAILED
+                                    && node == holder.node
+                                    && world.logFaults.since(job.lastWrite - 4000))
                             || cadence.kind() == Cadence.Kind.DELAY
                             || othersEnded,
                     "a long run is not reported",
@@ -307,7 +328,9 @@ final class ProgressChecks {
                     node,
                     status);
         }
-        if (overdue.hasLasted(12_000) && job.cadences.size() == 1) {
+        // A former leader's run counts as alive until its signs of life have expired.
+        boolean showsFormerRun = status.waitingFor() != null && job.hasWaitedSince(time.now);
+        if (overdue.hasLasted(12_000) && !showsFormerRun && job.cadences.size() == 1) {
             time.check(
                     status.overdue().toMillis()
                             >= Math.min(overdue.age(), Math.min(time.now - node.bornAt, quiet(node))) - 8000,

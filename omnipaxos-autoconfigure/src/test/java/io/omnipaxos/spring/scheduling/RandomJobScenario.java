@@ -47,19 +47,24 @@ final class RandomJobScenario {
     /** A successor waits for a silent node for much longer than a failover takes. */
     private final boolean patient;
 
+    /** Nodes return with a run that the record has as interrupted, and an outage follows. */
+    private final boolean returning;
+
     private final boolean asynchronous;
     private final boolean named;
     private final Change change;
     private final Cadence otherCadence;
     private KeyedJobOptions keyedOptions;
     private boolean healed;
+    private boolean shortRuns;
 
     private RandomJobScenario(Timeline time, long seed) {
         this.time = time;
         world = new JobWorld(time);
-        keyed = seed % 4 == 3;
+        keyed = hasKeys(seed);
         burst = seed % 40 == 7;
         patient = seed % 20 == 4;
+        returning = seed % 20 == 16;
         asynchronous = seed % 20 == 1;
         named = time.oneIn(3);
         change = keyed || time.oneIn(2) ? Change.NONE : Change.values()[1 + time.random.nextInt(4)];
@@ -68,6 +73,10 @@ final class RandomJobScenario {
         world.threads = (int) time.oneOf(1, 1, 2, 4);
         world.wrongClocks = time.oneIn(8);
         world.longLeases = seed % 20 == 14;
+    }
+
+    static boolean hasKeys(long seed) {
+        return seed % 4 == 3;
     }
 
     /**
@@ -102,6 +111,8 @@ final class RandomJobScenario {
                     "seed " + seed + ": " + violation.getMessage() + "\n" + lines.get(0) + "\n"
                             + String.join("\n", lines.subList(Math.max(1, lines.size() - shown), lines.size())),
                     violation);
+        } catch (RuntimeException failure) {
+            throw new IllegalStateException("seed " + seed, failure);
         } finally {
             logger.detachAppender(defects);
             logger.setAdditive(true);
@@ -118,8 +129,10 @@ final class RandomJobScenario {
         List<ProgressChecks> checks =
                 jobs.stream().map(job -> new ProgressChecks(world, job)).toList();
         repeat(() -> {
+            // After an outage, nodes see the former holders until those have expired.
+            world.observeHolders();
             world.elect();
-            world.unled.set(world.holders.isEmpty() || world.outages.isOn());
+            world.observeHolders();
             checks.forEach(ProgressChecks::watch);
             world.nodes.forEach(this::checkSpareThreads);
         });
@@ -153,6 +166,9 @@ final class RandomJobScenario {
         }
         if (world.longLeases) {
             steps.addAll(Collections.nCopies(steps.size() / 2, this::freezeAndThaw));
+        }
+        if (returning) {
+            steps.addAll(Collections.nCopies(steps.size() / 2, this::returnBeforeOutage));
         }
         if (patient) {
             steps.add(this::crashAndCancel);
@@ -223,7 +239,7 @@ final class RandomJobScenario {
     // The jobs
 
     private void drawJobs() {
-        long timeout = patient ? 40_000 : time.oneOf(0, 0, 3000, 15_000);
+        long timeout = patient ? 40_000 : returning ? 0 : time.oneOf(0, 0, 3000, 15_000);
         boolean catchesUp = time.oneIn(3);
         boolean reruns = time.oneIn(3);
         boolean waits = patient || (timeout > 0 && time.oneIn(2));
@@ -238,8 +254,9 @@ final class RandomJobScenario {
         StringBuilder text = new StringBuilder();
         for (int i = 0, count = keyed ? (burst ? 20 : 3) : (int) time.oneOf(1, 1, 2); i < count; i++) {
             JobLedger job = new JobLedger(world, keyed ? JobWorld.KEYED + "/key" + i : "job" + i);
-            long[] durations = profiles[time.random.nextInt(burst ? 3 : profiles.length)];
-            job.durations = () -> healed ? 20 : time.oneOf(durations);
+            long[] durations =
+                    profiles[returning ? profiles.length - 1 : time.random.nextInt(burst ? 3 : profiles.length)];
+            job.durations = () -> healed || shortRuns ? 20 : time.oneOf(durations);
             job.cadences = keyed ? List.of(burst ? cron(30) : keyCadence()) : cadences();
             job.timeout = timeout;
             job.asynchronous = asynchronous;
@@ -462,9 +479,21 @@ final class RandomJobScenario {
         time.pass(millis);
     }
 
+    /** The successor's runs are short, so that only the former leader's run holds it back. */
+    private void returnBeforeOutage() {
+        shortRuns = true;
+        cutOff(victim(), 8000);
+        time.pass(20_000);
+        outage();
+        time.pass(10_000);
+        shortRuns = false;
+    }
+
     private void cutOff() {
-        WorldNode node = victim();
-        long millis = time.oneOf(1000, 2500, 8000, 45_000);
+        cutOff(victim(), time.oneOf(1000, 2500, 8000, 45_000));
+    }
+
+    private void cutOff(WorldNode node, long millis) {
         logFault(millis, "cut off " + node);
         node.cutOff(millis);
     }
@@ -591,6 +620,8 @@ final class RandomJobScenario {
                 seconds++) {
             time.pass(1000);
         }
+        // A pause may still be on its way.
+        time.pass(world.reaction());
         List.copyOf(world.nodes).stream().filter(changed::contains).forEach(this::replace);
         for (JobLedger job : jobs) {
             if (job.record().paused()) {

@@ -196,6 +196,8 @@ final class RunChecks {
             allowed &= !(call.cadence.isCron()
                     && call.cadence.equals(other.cadence)
                     && other.isScheduled()
+                    // A run from before the time would have overlapped it without the gap too.
+                    && other.claimed.sentAt >= call.claimed.claim.scheduledAt()
                     && !world.wrongClocks
                     && world.unled.covers(
                             call.claimed.claim.scheduledAt() - 300, call.claimed.claim.scheduledAt() + 300));
@@ -207,7 +209,7 @@ final class RunChecks {
             allowed = false;
         } else {
             // After its node has been heard again, no further run overlaps it.
-            long since = Math.max(other.began, time.now - 5000 - 2 * world.reaction());
+            long since = Math.max(other.began, world.outages.backOutside(5000 + 2 * world.reaction()));
             allowed = Stream.of(former, call.lease.node)
                             .anyMatch(node -> node.silence.since(since)
                                     || node.lossy.since(since)
@@ -215,7 +217,6 @@ final class RunChecks {
                                     || node.refused.since(since))
                     || call.claimed == null
                     || call.lease.node.bornAt >= since
-                    || world.outages.since(since)
                     || world.latency > 1000
                     || job.hasClockJumped();
         }
@@ -259,6 +260,9 @@ final class RunChecks {
                 && !world.logFaults.since(previous.began)
                 && !job.changes.since(previous.began)
                 && !call.lease.node.mayStartCold
+
+                // A leader between the two may have started cold.
+                && job.periodResetAt < previous.began
                 && previous.claimed.finishedInTurn;
         if (handedOver
                 || (previous.token == call.token && !job.changes.since(previous.began) && !call.lease.node.mayStartCold)
@@ -272,6 +276,7 @@ final class RunChecks {
             return;
         }
         call.stopped = time.now;
+        call.lease.node.stoppedRunAt = time.now;
         time.note("stop " + call);
         time.check(hasTimedOut(call) || job.mayBeCancelled(call), "a run is stopped without a reason", call);
         if (call.heedsStop) {
@@ -326,7 +331,10 @@ final class RunChecks {
             isRight = call.interrupted != NEVER || (call.throwing && call.lease.changedAt >= call.began);
         } else if (call.throwing) {
             boolean lost = !call.heldLease && (job.reruns || !world.outages.since(call.began));
-            isRight = outcome == Outcome.FAILED && (!lost || call.lease.changedAt >= call.ended);
+            boolean mayHaveReturned = call.lease.changedAt >= call.ended
+                    && (!world.outages.covers(call.ended, call.ended + 2 * JobWorld.TICK)
+                            || call.lease.node.frozen.since(call.ended));
+            isRight = outcome == Outcome.FAILED && (!lost || mayHaveReturned);
         } else {
             isRight = outcome == Outcome.SUCCEEDED;
         }
@@ -346,8 +354,12 @@ final class RunChecks {
     boolean mayRenew(WorldLease lease) {
         return (job.changes.since(LONG_AGO) && !job.isKey())
                 || calls.stream()
-                        .anyMatch(
-                                call -> call.lease == lease && call.stopped != NEVER && call.ended >= lease.changedAt);
+                        .anyMatch(call -> call.lease == lease
+                                && call.stopped != NEVER
+                                && (call.ended >= lease.changedAt
+                                        // The renewal for a run that is abandoned in an outage follows when the lease
+                                        // returns.
+                                        || (call.token == lease.assigned && call.ended >= call.stopped + DRAIN)));
     }
 
     /** A handover ends, because all work has ended or because it has timed out. */

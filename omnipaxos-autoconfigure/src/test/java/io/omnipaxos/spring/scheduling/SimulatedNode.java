@@ -16,6 +16,7 @@ import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.JobTask;
 import io.omnipaxos.internal.jobs.runtime.JobWork;
+import io.omnipaxos.internal.jobs.runtime.Launcher;
 import io.omnipaxos.internal.jobs.runtime.SpringTimes;
 import io.omnipaxos.internal.jobs.runtime.TimerBinding;
 import io.omnipaxos.internal.outcome.RunProgress;
@@ -81,6 +82,7 @@ final class SimulatedNode implements Leadership {
     boolean adviceSkips;
     JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false);
     Consumer<Runnable> wrapper = Runnable::run;
+    UnaryOperator<Launcher> launchers = UnaryOperator.identity();
     Duration drainTimeout = Duration.ofSeconds(10);
     boolean frozen;
     boolean logAway;
@@ -140,7 +142,8 @@ final class SimulatedNode implements Leadership {
         this.jobs = new ScheduledJobs(
                 environment,
                 this,
-                stub(Leaderships.class, (method, arguments) -> method.equals("get") ? name() : cluster.names()));
+                stub(Leaderships.class, (method, arguments) -> method.equals("get") ? name() : cluster.names()),
+                clock);
     }
 
     /** A node has one lease: that of the name if its job has one, and otherwise the cluster's. */
@@ -153,7 +156,7 @@ final class SimulatedNode implements Leadership {
             case "admit" -> admit();
             case "resign" -> cluster.resignName(this);
             case "transferTo" -> cluster.transferName(this, (long) arguments[0]);
-            case "leaseRemaining" -> leaseRemaining();
+            case "leaseRemaining" -> ownLeaseRemaining();
             default -> throw new UnsupportedOperationException(method);
         });
     }
@@ -256,7 +259,8 @@ final class SimulatedNode implements Leadership {
                         new JobTask(
                                 new TimerSpec(schedule, asynchronous, overlaps, restartsPeriods, clock.getZone()),
                                 JobWork.of(ReflectionUtils.findMethod(Runnable.class, "run"), method, asynchronous),
-                                new SchedulerLauncher(scheduler, new SchedulerThreads(scheduler), method, clock)),
+                                launchers.apply(new SchedulerLauncher(
+                                        scheduler, new SchedulerThreads(scheduler), method, clock))),
                         clock);
         SpringTimer spring = new SpringTimer(timer::fire, first, next);
         timer.scheduledAs(spring.future);
@@ -399,6 +403,10 @@ final class SimulatedNode implements Leadership {
 
     @Override
     public Optional<Duration> leaseRemaining() {
+        return cluster.holder == this ? Optional.empty() : ownLeaseRemaining();
+    }
+
+    private Optional<Duration> ownLeaseRemaining() {
         return Optional.ofNullable(admissions.heldLease()).map(lease -> Duration.ofSeconds(1));
     }
 

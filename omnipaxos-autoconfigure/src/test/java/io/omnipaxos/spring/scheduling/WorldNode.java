@@ -143,7 +143,7 @@ final class WorldNode implements JobThread, ServiceLog {
                 getClass().getClassLoader(),
                 new Class<?>[] {Leaderships.class, DynamicNames.class},
                 (proxy, method, arguments) -> names(method.getName(), arguments));
-        jobs = new ScheduledJobs(environment, lease(JobWorld.CLUSTER), (Leaderships) names);
+        jobs = new ScheduledJobs(environment, lease(JobWorld.CLUSTER), (Leaderships) names, clock);
         environment.events().sendTo(event -> world.jobs.get(event.job()).events.add(event));
         world.nodes.add(this);
         world.everyNode.put(pid, this);
@@ -185,19 +185,21 @@ final class WorldNode implements JobThread, ServiceLog {
             TimerBinding timer = jobs.node().add(options, new JobTask(spec, work(job, leadership), scheduler), clock);
             timers.add(timer);
             if (cadence.isShort()) {
-                fire(timer, cadence, time.now + job.initialDelay);
+                fire(timer, cadence, overlaps, time.now + job.initialDelay);
             }
         }
     }
 
-    /** Spring's timer. Recorded schedules must do without it. */
-    private void fire(TimerBinding timer, Cadence cadence, long due) {
+    /** Spring's timer. Recorded schedules must do without it. With a thread for each run, it does not wait for the last one. */
+    private void fire(TimerBinding timer, Cadence cadence, boolean overlaps, long due) {
+        Runnable next = () -> fire(
+                timer, cadence, overlaps, cadence.millis() + (cadence.kind() == Cadence.Kind.RATE ? due : time.now));
         after(
                 due - time.now,
                 () -> scheduler.execute(() -> {
                     if (!leaving) {
-                        new FutureTask<>(timer::fire, null).run();
-                        fire(timer, cadence, cadence.millis() + (cadence.kind() == Cadence.Kind.RATE ? due : time.now));
+                        Runnable call = new FutureTask<>(timer::fire, null);
+                        (overlaps ? List.of(next, call) : List.of(call, next)).forEach(Runnable::run);
                     }
                 }));
     }

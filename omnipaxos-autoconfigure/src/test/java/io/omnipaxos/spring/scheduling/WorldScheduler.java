@@ -16,6 +16,7 @@ final class WorldScheduler implements Launcher {
     private final int size;
     private final Queue<Runnable> queue = new ArrayDeque<>();
     int spares;
+    long resizedAt = JobWorld.LONG_AGO;
     private int taken;
     private int working;
 
@@ -67,6 +68,7 @@ final class WorldScheduler implements Launcher {
     @Override
     public void addSpares(int count) {
         spares += count;
+        resizedAt = node.time.now;
         full.set(working >= size + spares);
         node.after(0, this::dispatch);
     }

@@ -26,6 +26,7 @@ final class ActiveRun {
     private Stopping stopping = Stopping.NO;
     private Duration stoppedAfter = Duration.ZERO;
     private boolean outlivesToken;
+    private boolean overtaken;
 
     /**
      * Where a run gets its thread.
@@ -78,6 +79,15 @@ final class ActiveRun {
         boolean isNews = !outlivesToken;
         outlivesToken = true;
         return isNews;
+    }
+
+    void overtake() {
+        overtaken = true;
+    }
+
+    /** Whether later times of its schedule may have been recorded as skipped or missed. */
+    boolean isOvertaken() {
+        return overtaken;
     }
 
     RunRef ref() {

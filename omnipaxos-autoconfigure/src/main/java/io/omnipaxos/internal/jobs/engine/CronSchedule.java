@@ -144,7 +144,10 @@ public final class CronSchedule implements Schedule {
     @Override
     public @Nullable Adjustment adjustment(ScheduleRecord record, Situation situation, Context context) {
         long now = situation.now();
-        situation.runs().observe(context.job(), now);
+        if (!keyed) {
+            // A key would forget this whenever it is dormant.
+            situation.runs().observe(context.job(), now);
+        }
         if (record.cursor() > now + CLOCK_TOLERANCE && times.firstUnstarted(record, now) <= record.cursor()) {
             return Adjustment.moveTo(now);
         }

@@ -220,7 +220,7 @@ public final class JobAdoption {
     }
 
     private boolean isDue(JobRecord record) {
-        boolean requested = record.runRequested() || !record.requestedReruns().isEmpty();
+        boolean requested = JobPlanner.isRequested(record);
         if (requested || record.paused()) {
             return requested;
         }

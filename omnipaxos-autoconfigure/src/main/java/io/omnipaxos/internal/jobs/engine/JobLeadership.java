@@ -68,7 +68,8 @@ final class JobLeadership {
             watched = false;
         }
         boolean leads = view.isLeader();
-        admitting = leads && (token != 0 || beginTenure(view.grant()));
+        boolean begins = leads && token == 0 && beginTenure(view.grant());
+        admitting = leads && token != 0;
         if (admitting && token == retiredToken) {
             admitting = false;
             askForRenewal();
@@ -78,7 +79,8 @@ final class JobLeadership {
         if (admitting && (token != admittedWith || paused)) {
             admittingSince = now;
         }
-        if (admitting && !watched) {
+        // A lease that returns ends a gap, also if its token has been retired meanwhile.
+        if (begins || (admitting && !watched)) {
             gapEnd = now;
         } else if (admitting && paused) {
             gapEnd = clockGap.end();

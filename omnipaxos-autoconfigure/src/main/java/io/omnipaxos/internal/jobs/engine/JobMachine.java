@@ -147,6 +147,8 @@ public final class JobMachine {
             tenure.renewed();
         } else if (input instanceof Input.Padded) {
             adoption.padded();
+        } else {
+            throw new IllegalArgumentException("Unhandled input: " + input);
         }
     }
 
@@ -260,6 +262,10 @@ public final class JobMachine {
         timers.forEach(starter::startOwedRun);
         if (writer.isBusy() || runs.writeReturn()) {
             return;
+        }
+        // The skips of a pause can follow each other without a break, and other jobs wait for the place in the queue.
+        if (record.paused() && !JobPlanner.isRequested(record)) {
+            timers.forEach(timer -> timer.nothingDue(tenure.now()));
         }
         // An adoption would report a run as interrupted whose result this node knows.
         if (record.turn().token() != tenure.token() && runs.writeResult()) {

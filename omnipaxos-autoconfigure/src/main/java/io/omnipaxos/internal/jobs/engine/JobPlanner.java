@@ -149,24 +149,47 @@ final class JobPlanner {
             }
             Adjustment adjustment =
                     timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
-            if (adjustment != null && !(awaitsClaim && recordsDelay(schedule, adjustment))) {
+            if (adjustment != null && !(awaitsClaim && yieldsToClaim(timer, record, schedule, adjustment))) {
                 // During a run, a slow write delays no claim.
-                boolean delaysClaim = recordsDelay(schedule, adjustment) && !timer.isOccupied();
+                boolean delaysClaim = recordsDelay(record, schedule, adjustment) && !timer.isOccupied();
                 delayWriteBegunAt = delaysClaim ? tenure.now() : Schedule.NEVER;
                 advance(schedule, timer.schedule().nextTime(schedule), withTrueReason(adjustment));
+                return true;
+            }
+            if (writer.isFailing() && timer.isQueued()) {
+                // Only a write ends the gap that a failed one has begun, and the claim may wait long for its thread.
+                advance(
+                        schedule,
+                        timer.schedule().nextTime(schedule),
+                        new Adjustment(schedule.cursor(), schedule.deferredUntil(), null));
                 return true;
             }
         }
         return false;
     }
 
-    /** Whether it skips or defers a time because a run is late. That recurs until a run is claimed. */
-    private static boolean recordsDelay(ScheduleRecord schedule, Adjustment adjustment) {
+    /** A time that is to be skipped may run instead, unless its grace period has ended. */
+    private boolean yieldsToClaim(JobTimer timer, JobRecord record, ScheduleRecord schedule, Adjustment adjustment) {
+        Due skipped =
+                adjustment.passed() == null ? null : timer.schedule().due(record, schedule, situation(timer, record));
+        return recordsDelay(record, schedule, adjustment) && (skipped == null || skipped.trigger() != Trigger.CATCH_UP);
+    }
+
+    /** Whether it skips or defers a time because a run is late, or while a requested run waits in a pause. That recurs until a run is claimed. */
+    private static boolean recordsDelay(JobRecord record, ScheduleRecord schedule, Adjustment adjustment) {
         PassedTimes passed = adjustment.passed();
+        if (passed != null && record.paused()) {
+            return isRequested(record);
+        }
         return passed == null
                 ? adjustment.cursor() == schedule.cursor()
                 : passed.reason() == PassedTimes.Reason.SCHEDULER_BUSY
                         || passed.reason() == PassedTimes.Reason.PREVIOUS_RUN;
+    }
+
+    /** Whether an operator has asked for a run, which also starts in a pause. */
+    static boolean isRequested(JobRecord record) {
+        return record.runRequested() || !record.requestedReruns().isEmpty();
     }
 
     /** A schedule takes an unused time for a sign of a busy scheduler, but abandoned runs may have suspended the job. */
@@ -195,6 +218,7 @@ final class JobPlanner {
         PassedTimes passed = adjustment.passed();
         List<Notice> notices = new ArrayList<>();
         if (passed != null) {
+            runs.timesPassed(schedule.key());
             notices.add(new Notice.TimesPassed(passed, schedule.cron()));
         } else if (nextTime != Schedule.NEVER
                 && adjustment.cursor() < schedule.cursor()

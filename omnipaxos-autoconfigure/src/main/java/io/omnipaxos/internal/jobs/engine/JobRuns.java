@@ -32,7 +32,7 @@ final class JobRuns {
     /** The latest ended runs without a record. */
     private final List<RunRecord> unrecorded = new ArrayList<>();
 
-    /** @param sequence of the writer when the run ended */
+    /** @param sequence of the writer when the run ended, or {@link Schedule#LONG_AGO} if no other command may go first */
     private record Finished(ActiveRun run, JobCommand.Finish command, long sequence) {}
 
     JobRuns(Step step, JobWriter writer, boolean rerunInterrupted) {
@@ -103,10 +103,21 @@ final class JobRuns {
         }
     }
 
-    /** The method was not called, so the time goes back to the schedule. */
+    /** Times of a schedule are being recorded as skipped or missed. They follow those of its active runs. */
+    void timesPassed(String schedule) {
+        active.stream()
+                .filter(run -> run.isRecorded()
+                        && run.claim().isScheduled()
+                        && run.claim().schedule().equals(schedule))
+                .forEach(ActiveRun::overtake);
+    }
+
+    /** The method was not called, so the time goes back to the schedule, unless that would also bring back times that were passed over. */
     void returned(ActiveRun run) {
         active.remove(run);
-        if (run.isRecorded()) {
+        if (run.isOvertaken()) {
+            finish(run, Outcome.INTERRUPTED, 0, null);
+        } else if (run.isRecorded()) {
             unstarted.add(run);
         } else {
             step.change(run, Effect.Action.RELEASE);
@@ -216,10 +227,11 @@ final class JobRuns {
         }
     }
 
-    /** Lets a handover continue without the returns and results that are not written yet. */
+    /** Lets a handover continue without the returns and results that are not written yet. Those results are then written first. */
     void releaseUnwritten() {
         unstarted.forEach(run -> step.change(run, Effect.Action.RELEASE));
         finished.forEach(ended -> step.change(ended.run(), Effect.Action.RELEASE));
+        finished.replaceAll(ended -> new Finished(ended.run(), ended.command(), Schedule.LONG_AGO));
     }
 
     /** The ended and the current runs that the log does not have. Those of an earlier leadership say nothing about the job today. */

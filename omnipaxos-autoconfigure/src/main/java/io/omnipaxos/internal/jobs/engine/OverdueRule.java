@@ -104,6 +104,7 @@ final class OverdueRule {
             return adopted && unusual <= now ? delay(Cause.STILL_RUNNING, unusual, timers.get(0), pid) : null;
         }
         long lastEnd = Schedule.LONG_AGO;
+        long lastStart = Schedule.LONG_AGO;
         long runningSince = Schedule.NEVER;
         for (RunRecord run : latest) {
             long start = run.claim().startedAt();
@@ -111,10 +112,11 @@ final class OverdueRule {
                 runningSince = Math.min(runningSince, start);
             } else {
                 lastEnd = Math.max(lastEnd, start + Math.max(0, run.durationMillis()));
-                if (start >= waitingSince) {
-                    waitingSince = Schedule.NEVER;
-                }
+                lastStart = Math.max(lastStart, start);
             }
+        }
+        if (lastStart >= waitingSince) {
+            waitingSince = Schedule.NEVER;
         }
         // The record drops the oldest of many overlapping runs.
         for (ActiveRun run : runs.active()) {
@@ -138,8 +140,10 @@ final class OverdueRule {
                 oldest = timer;
             }
         }
-        waitingSince = due > now ? Schedule.NEVER : Math.min(waitingSince, Math.max(due, planner.pausedUntil()));
-        if (due > now || (adopted && waitsInBatch(oldest.schedule(), record, pid, now))) {
+        long since = due > now ? Schedule.NEVER : Math.min(waitingSince, Math.max(due, planner.pausedUntil()));
+        // A late run that has left due times behind must not also end the wait that follows it.
+        waitingSince = Math.max(since, lastStart + 1);
+        if (due > now || (adopted && waitsInBatch(oldest.schedule(), record, pid, since, now))) {
             return null;
         }
         Cause reason;
@@ -156,7 +160,7 @@ final class OverdueRule {
                     ? Cause.NOT_STARTED
                     : Cause.NOT_DECLARED;
         }
-        return delay(reason, waitingSince, oldest, pid);
+        return delay(reason, since, oldest, pid);
     }
 
     private static Delay delay(Cause cause, long since, JobTimer timer, long leader) {
@@ -164,13 +168,13 @@ final class OverdueRule {
     }
 
     /** A key is on time while its holder keeps starting the keys before it, unless that lasts until its next time. */
-    private boolean waitsInBatch(Schedule schedule, JobRecord record, long holder, long now) {
+    private boolean waitsInBatch(Schedule schedule, JobRecord record, long holder, long since, long now) {
         return policy.isKey()
                 && record.schedule(schedule.key()) != null
                 && !writer.isFailing()
                 && runs.abandoned().isEmpty()
                 && Math.abs(now - step.view().lastKeyStart(holder)) < policy.gracePeriod()
-                && timeAfter(schedule, waitingSince) > now;
+                && timeAfter(schedule, since) > now;
     }
 
     /** While a deployment changes the job's name attribute, this node can lead although another leadership has the job. */

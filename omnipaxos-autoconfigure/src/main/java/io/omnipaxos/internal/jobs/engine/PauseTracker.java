@@ -35,6 +35,8 @@ public final class PauseTracker {
             endedAt = Math.min(Math.max(seenAt, watchedUntil), record.lastSeen());
             seenAt = Schedule.LONG_AGO;
         }
+        // A pause that ended in the future did so before the clock was set back.
+        endedAt = Math.min(endedAt, now);
     }
 
     /** Returns the end of the latest pause, which is now if that was not seen yet. */

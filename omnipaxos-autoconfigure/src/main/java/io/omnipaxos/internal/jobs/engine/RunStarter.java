@@ -195,8 +195,7 @@ final class RunStarter {
     /** A requested run takes the place of this one; it could otherwise wait forever for an idle moment. */
     private boolean mayStartUnrecorded() {
         JobRecord record = step.view().record();
-        boolean yields = (record.runRequested() || !record.requestedReruns().isEmpty())
-                && step.view().hasRecords();
+        boolean yields = JobPlanner.isRequested(record) && step.view().hasRecords();
         return !yields && allowsUnrecorded();
     }
 

@@ -21,8 +21,8 @@ import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,7 +66,7 @@ public final class KeyGroup {
     /** Guards changes of the members. A long list takes a while, which a tick must not wait for. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final Set<Member> draining = new HashSet<>();
+    private final Set<Member> draining = new LinkedHashSet<>();
 
     /** When this node's lists lost a key with a cron schedule, for as long as the key may keep its record. */
     private final Map<String, Long> removedAt = new HashMap<>();

@@ -91,6 +91,8 @@ final class JobEffects {
             environment.execute(() -> run.stop(stop.reason()));
         } else if (effect instanceof Effect.ChangeRun change) {
             change(run(change.run()), change.action());
+        } else {
+            throw new IllegalArgumentException("Unhandled effect: " + effect);
         }
     }
 

@@ -1,0 +1,125 @@
+package io.omnipaxos.spring.scheduling;
+
+import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.service.job.JobRecord.Totals;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Times that are passed over around queued calls, wrong clocks, backlogs and outages, in virtual time. */
+class PassedTimeTests {
+
+    private static final String EVERY_TEN_SECONDS = "*/10 * * * * *";
+
+    private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:01Z", Duration.ofMillis(500));
+
+    @BeforeEach
+    void useFeatureLevelThree() {
+        cluster.featureLevel = 3;
+    }
+
+    @Test
+    void aWithdrawnCallDoesNotBringBackTheTimesThatWereSkippedBehindIt() {
+        SimulatedNode leader = cluster.node();
+        leader.asynchronous = true;
+        leader.adviceSkips = true;
+        cluster.elect(leader.cron(EVERY_TEN_SECONDS));
+        cluster.pass("11s");
+        leader.jobs.pause(JOB).join();
+        cluster.pass("20s");
+        leader.jobs.resume(JOB).join();
+
+        CompletableFuture<Void> drained = leader.drain();
+        cluster.pass("1s");
+        cluster.started.clear();
+        cluster.elect(cluster.node().cron(EVERY_TEN_SECONDS));
+        cluster.pass("10s");
+
+        assertThat(drained).isDone();
+        assertThat(cluster.times()).containsExactly("00:00:40");
+        assertThat(cluster.record().totals())
+                .extracting(Totals::started, Totals::interrupted, Totals::skipped)
+                .containsExactly(2L, 1L, 2L);
+    }
+
+    @Test
+    void aJobThatWasResumedWhileTheClockWasAheadRunsOnceTheClockIsRight() {
+        SimulatedNode leader = cluster.node().cron(EVERY_TEN_SECONDS);
+        cluster.elect(leader);
+        leader.jobs.pause(JOB).join();
+        cluster.pass("1s");
+        leader.clock(Duration.ofHours(1));
+        cluster.pass("1s");
+        leader.jobs.resume(JOB).join();
+        cluster.pass("1s");
+
+        leader.clock(Duration.ZERO);
+        cluster.pass("20s");
+
+        assertThat(cluster.times()).containsExactly("00:00:10", "00:00:20");
+    }
+
+    @Test
+    void aJobStaysOverdueWhenTheBacklogBehindALateRunIsPassedOver() {
+        SimulatedNode leader = cluster.node().cron(EVERY_TEN_SECONDS);
+        cluster.elect(leader);
+        cluster.pass("1s");
+        cluster.loseLeader();
+        cluster.pass("13s");
+        leader.schedulerRejects = true;
+        cluster.elect(leader);
+        cluster.pass("20s");
+
+        leader.work = () -> leader.schedulerRejects = true;
+        leader.schedulerRejects = false;
+        cluster.pass("80s");
+
+        assertThat(cluster.times()).containsExactly("00:00:10");
+        assertThat(leader.jobs.find(JOB).orElseThrow().overdue()).isGreaterThan(Duration.ofSeconds(78));
+    }
+
+    @Test
+    void theTimesOfAnOutageExpireAlthoughARunWasAbandonedInIt() {
+        SimulatedNode leader = cluster.node();
+        leader.options = new JobOptions(JOB, "", false, false, Duration.ofSeconds(3));
+        cluster.elect(leader.cron("10,50 0 * * * *"));
+        Admission otherWork = leader.admit();
+        leader.work = () -> {
+            leader.work = () -> {};
+            leader.suspend();
+            cluster.pass("20s");
+        };
+        cluster.pass("3m");
+
+        leader.resume();
+        cluster.pass("2s");
+        otherWork.close();
+        cluster.pass("5s");
+
+        assertThat(cluster.renewals).isOne();
+        assertThat(cluster.times()).containsExactly("00:00:10");
+        assertThat(cluster.record().totals().missed()).isOne();
+    }
+
+    @Test
+    void aTimeThatWaitsForAThreadSurvivesAFailedDeferral() {
+        SimulatedNode leader = cluster.node().cron("10 0 * * * *");
+        cluster.elect(leader);
+        cluster.pass("1s");
+
+        leader.threadBusy = true;
+        leader.logAway = true;
+        cluster.pass("25s");
+        leader.logAway = false;
+        cluster.pass("2m");
+        leader.threadBusy = false;
+        cluster.pass("1s");
+
+        assertThat(cluster.times()).containsExactly("00:00:10");
+    }
+}
