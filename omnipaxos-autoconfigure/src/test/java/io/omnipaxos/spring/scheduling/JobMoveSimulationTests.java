@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -185,19 +186,23 @@ class JobMoveSimulationTests {
     /** {@code -Dseeds=100000} runs more. */
     @Test
     @Tag("share")
+    @Tag("seeded")
     void underRandomFaultsTheTokenNeverFallsAndNoRunsOverlap() {
-        int renewals = 0;
-        for (int seed = 0; seed < Share.of(40); seed++) {
+        AtomicInteger renewals = new AtomicInteger();
+        Share.forEachSeed(40, seed -> {
             runWithFaults(seed);
-            renewals += cluster.renewals;
+            renewals.addAndGet(cluster.renewals);
+        });
+        if (Share.hasDefaultSeeds()) {
+            assertThat(renewals).hasPositiveValue();
         }
-        assertThat(renewals).isPositive();
     }
 
-    private void runWithFaults(int seed) {
+    private void runWithFaults(long seed) {
         Random random = new Random(seed);
         cluster = new SimulatedCluster("2027-01-01T00:00:00.500Z", Duration.ofMillis(500));
         tokens.clear();
+        overlaps = 0;
         deploying = true;
         cluster.elect(faultyNode(random, false));
         for (int round = 0; round < 20; round++) {
@@ -211,10 +216,10 @@ class JobMoveSimulationTests {
         int started = cluster.started.size();
         cluster.pass("1m");
 
-        assertThat(tokens).as("seed %d", seed).isSorted();
-        assertThat(overlaps).as("seed %d", seed).isZero();
-        assertThat(cluster.started).as("seed %d", seed).hasSizeGreaterThan(started);
-        assertThat(cluster.renewals).as("seed %d", seed).isEqualTo(renewals);
+        assertThat(tokens).isSorted();
+        assertThat(overlaps).isZero();
+        assertThat(cluster.started).hasSizeGreaterThan(started);
+        assertThat(cluster.renewals).isEqualTo(renewals);
     }
 
     private SimulatedNode faultyNode(Random random, boolean named) {

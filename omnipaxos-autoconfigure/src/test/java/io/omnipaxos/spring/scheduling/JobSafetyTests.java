@@ -147,20 +147,12 @@ class JobSafetyTests {
         return cluster.leader.jobs.rerun(JOB, Instant.parse("2027-01-01T" + time + "Z"));
     }
 
-    /** {@code -Dseeds=10000} runs more, from {@code -DfirstSeed}. */
+    /** {@code -Dseeds=10000} runs more, from {@code -Dfrom}. */
     @Test
     @Tag("share")
+    @Tag("seeded")
     void underRandomFaultsAndOperationsNoTimeIsRepeatedOrLost() {
-        int first = Integer.getInteger("firstSeed", 0);
-        Map<String, List<String>> violations = new TreeMap<>();
-        for (int seed = first; seed < first + Share.of(15); seed++) {
-            for (Map.Entry<String, Object> found : new FaultyRun(seed).check().entrySet()) {
-                violations
-                        .computeIfAbsent(found.getKey(), added -> new ArrayList<>())
-                        .add("seed " + seed + ": " + found.getValue());
-            }
-        }
-        assertThat(violations).isEmpty();
+        Share.forEachSeed(15, seed -> assertThat(new FaultyRun(seed).check()).isEmpty());
     }
 
     private static final class FaultyRun {
@@ -194,7 +186,7 @@ class JobSafetyTests {
         private long token;
         private boolean isFaulty = true;
 
-        FaultyRun(int seed) {
+        FaultyRun(long seed) {
             this.random = new Random(seed * 0x9E3779B97F4A7C15L);
             this.expressions = EXPRESSIONS.get(random.nextInt(EXPRESSIONS.size()));
             this.hasNames = random.nextBoolean();

@@ -667,19 +667,16 @@ class JobSimulationTests {
     /** {@code -Dseeds=100000} runs more. */
     @Test
     @Tag("share")
+    @Tag("seeded")
     void underRandomFaultsNoTimeStartsTwiceAndEveryTimeIsAccountedFor() {
-        long interrupted = 0;
-        long missed = 0;
-        for (int seed = 0; seed < Share.of(150); seed++) {
-            Totals totals = runWithFaults(seed);
-            interrupted += totals.interrupted();
-            missed += totals.missed();
+        List<Totals> all = new ArrayList<>();
+        Share.forEachSeed(150, seed -> all.add(runWithFaults(seed)));
+        if (Share.hasDefaultSeeds()) {
+            assertThat(all).anyMatch(totals -> totals.interrupted() > 0).anyMatch(totals -> totals.missed() > 0);
         }
-        assertThat(interrupted).isPositive();
-        assertThat(missed).isPositive();
     }
 
-    private Totals runWithFaults(int seed) {
+    private Totals runWithFaults(long seed) {
         Random random = new Random(seed);
         cluster = new SimulatedCluster("2027-01-01T00:00:00.500Z", Duration.ofMillis(500));
         cluster.gracePeriod = Duration.ofSeconds(10);
@@ -700,16 +697,9 @@ class JobSimulationTests {
         long times = Duration.between(Instant.parse("2027-01-01T00:00:00Z"), cluster.now.plusSeconds(4))
                         .toSeconds()
                 / 2;
-        assertThat(cluster.started)
-                .as("seed %d", seed)
-                .extracting(Started::scheduled)
-                .doesNotHaveDuplicates();
-        assertThat(totals.started() + totals.missed() + totals.skipped())
-                .as("seed %d", seed)
-                .isEqualTo(times);
-        assertThat((long) cluster.started.size())
-                .as("seed %d", seed)
-                .isBetween(totals.started() - totals.interrupted(), totals.started());
+        assertThat(cluster.started).extracting(Started::scheduled).doesNotHaveDuplicates();
+        assertThat(totals.started() + totals.missed() + totals.skipped()).isEqualTo(times);
+        assertThat((long) cluster.started.size()).isBetween(totals.started() - totals.interrupted(), totals.started());
         return totals;
     }
 

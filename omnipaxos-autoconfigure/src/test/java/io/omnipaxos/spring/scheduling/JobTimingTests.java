@@ -550,25 +550,25 @@ class JobTimingTests {
     /** {@code -Dseeds=100000} runs more. */
     @Test
     @Tag("share")
+    @Tag("seeded")
     void underRandomFaultsEveryTimeStartsOnceOrIsAmongThePassedTimes() {
         Set<Reason> reasons = new HashSet<>();
-        for (int seed = 0; seed < Share.of(60); seed++) {
-            new FaultyRun(seed).check().forEach(times -> reasons.add(times.reason()));
+        Share.forEachSeed(60, seed -> new FaultyRun(seed).check().forEach(times -> reasons.add(times.reason())));
+        if (Share.hasDefaultSeeds()) {
+            assertThat(reasons).contains(Reason.NO_LEADER, Reason.PREVIOUS_RUN, Reason.PAUSED, Reason.DISABLED);
         }
-        assertThat(reasons).contains(Reason.NO_LEADER, Reason.PREVIOUS_RUN, Reason.PAUSED, Reason.DISABLED);
     }
 
     /** Two schedules that share times, on nodes that have both, or have switched off one or both. */
     private final class FaultyRun {
 
-        private final int seed;
         private final Random random;
         private final List<SimulatedNode> nodes = new ArrayList<>();
         private final Set<PassedTimes> passed = new HashSet<>();
         private final Set<Long> claimed = new HashSet<>();
 
-        FaultyRun(int seed) {
-            this.seed = seed;
+        FaultyRun(long seed) {
+
             this.random = new Random(seed);
         }
 
@@ -599,16 +599,10 @@ class JobTimingTests {
                     .toList();
             Totals totals = cluster.record().totals();
             cluster.started.forEach(run -> claimed.add(run.scheduled().toEpochMilli()));
-            assertThat(cluster.started)
-                    .as("seed %d", seed)
-                    .extracting(Started::scheduled)
-                    .doesNotHaveDuplicates();
+            assertThat(cluster.started).extracting(Started::scheduled).doesNotHaveDuplicates();
             assertThat(times)
-                    .as("seed %d", seed)
                     .allMatch(time -> claimed.contains(time) || passed.stream().anyMatch(range -> range.spans(time)));
-            assertThat(totals.started() + totals.missed() + totals.skipped())
-                    .as("seed %d", seed)
-                    .isEqualTo(times.size());
+            assertThat(totals.started() + totals.missed() + totals.skipped()).isEqualTo(times.size());
             return passed;
         }
 

@@ -33,13 +33,18 @@ class KeyedJobFaultTests {
     private int changes;
 
     static LongStream seeds() {
-        return LongStream.range(0, Share.of(12));
+        return Share.seeds(12);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     @Tag("share")
+    @Tag("seeded")
     void noTimeStartsTwiceEveryTimeIsAccountedForAndRemovedKeysLeaveNothing(long seed) {
+        Share.withSeed(seed, this::runWithFaults);
+    }
+
+    private void runWithFaults(long seed) {
         random = new Random(seed);
         keys.cluster.featureLevel = seed % 4 == 0 ? 2 : 3;
         IntStream.range(0, STABLE_KEYS).forEach(i -> keys.put(JobKey.cron("stable" + i, "*/10 * * * * *", UTC)));

@@ -15,20 +15,21 @@ class RandomJobsTests {
     static final int SEEDS = 400;
 
     static LongStream seeds() {
-        Long seed = Long.getLong("seed");
-        long from = Long.getLong("from", 0);
-        return seed == null ? LongStream.range(from, from + Share.of(SEEDS)) : LongStream.of(seed);
+        return Share.seeds(SEEDS);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     @Tag("share")
+    @Tag("seeded")
     void jobsKeepTheirPromisesUnderRandomFaults(long seed) {
-        assertThat(RandomJobScenario.run(seed)).anyMatch(line -> line.parts().contains("call"));
+        assertThat(RandomJobScenario.run(seed))
+                .as("seed %d", seed)
+                .anyMatch(line -> line.parts().contains("call"));
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 1, 2, 3})
+    @ValueSource(longs = {0, 1, 2, 3, 1058})
     void theSameSeedGivesTheSameTranscript(long seed) {
         assertThat(RandomJobScenario.run(seed))
                 .hasToString(RandomJobScenario.run(seed).toString());

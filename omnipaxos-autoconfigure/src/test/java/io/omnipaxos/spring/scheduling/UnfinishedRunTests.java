@@ -445,11 +445,12 @@ class UnfinishedRunTests {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Tag("share")
+    @Tag("seeded")
     void noRunsOverlapUnderRandomFaultsAndTheJobContinuesAfterThem(boolean waits) {
-        for (int seed = 0; seed < Share.of(12); seed++) {
+        Share.forEachSeed(12, seed -> {
             Random random = new Random(seed);
             cluster = new SimulatedCluster("2027-01-01T00:00:50Z", Duration.ofMillis(500));
-            schedule = SCHEDULES.get(seed % SCHEDULES.size());
+            schedule = SCHEDULES.get(Math.floorMod(seed, SCHEDULES.size()));
             start(waits, seed % 2 == 0);
             List<SimulatedNode> nodes = List.of(first, second, third);
             AtomicInteger atWork = new AtomicInteger();
@@ -472,13 +473,12 @@ class UnfinishedRunTests {
             int started = cluster.started.size();
             cluster.pass("70s");
 
-            assertThat(most.get()).as("seed %d", seed).isLessThanOrEqualTo(1);
-            assertThat(cluster.started).as("seed %d", seed).hasSizeGreaterThan(started);
+            assertThat(most.get()).isLessThanOrEqualTo(1);
+            assertThat(cluster.started).hasSizeGreaterThan(started);
             assertThat(cluster.started.stream().map(SimulatedCluster.Started::scheduled))
-                    .as("seed %d", seed)
                     .doesNotHaveDuplicates();
-            assertThat(outcomes()).as("seed %d", seed).containsOnly(Outcome.SUCCEEDED);
-        }
+            assertThat(outcomes()).containsOnly(Outcome.SUCCEEDED);
+        });
     }
 
     private void disturb(Random random, List<SimulatedNode> nodes, boolean pauses) {
