@@ -434,9 +434,18 @@ final class JobLedger {
                 && !node.scheduler.full.since(due - 1000);
         // While a run is in progress, the job steps with each tick instead of setting an alarm.
         long ticks = (cadences.size() - 1) * 2L + (overlaps && runs.occupied.since(due - JobWorld.TICK) ? 1 : 0);
+        // Runs overlap only once the previous one has lasted for an interval.
+        long earliest = claims.stream()
+                .filter(other -> overlaps
+                        && other.call != null
+                        && other.call.ended > due
+                        && other.claim.isScheduled()
+                        && cadence.equals(other.call.cadence))
+                .mapToLong(other -> Math.min(other.call.ended, other.sentAt + cadence.millis()))
+                .reduce(due, Math::max);
         time.check(
                 !wasFree
-                        || claimed.sentAt - due < 100 + 4 * world.latency + ticks * JobWorld.TICK
+                        || claimed.sentAt - earliest < 100 + 4 * world.latency + ticks * JobWorld.TICK
                         || world.isSlow()
                         || isDisturbedSince(due - 2 * GRACE)
                         || pauses.since(due - 1000),

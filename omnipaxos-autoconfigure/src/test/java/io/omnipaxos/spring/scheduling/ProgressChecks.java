@@ -209,6 +209,9 @@ final class ProgressChecks {
             return;
         } else if (overdue.hasLasted(3000) && world.unled.hasLasted(1000)) {
             time.check(cause == Assessment.Cause.NO_LEADER, "the lack of a leader is not the cause", node, assessment);
+        } else if (overdue.isOn() && assessment.waitingFor() != null && job.hasWaitedSince(time.now)) {
+            // The job needs neither a thread nor a write until the signs of life have expired.
+            return;
         } else if (overdue.hasLasted(3000)
                 && served.hasLasted(3000)
                 && holder.node.scheduler.full.hasLasted(3000)

@@ -290,9 +290,9 @@ final class RunChecks {
     }
 
     /** The drain has timed out. */
-    void interrupt(long token) {
+    void interrupt(WorldNode node, long token) {
         for (Call call : atWork()) {
-            if (call.token <= token) {
+            if (call.lease.node == node && call.token <= token) {
                 call.interrupted = Math.min(call.interrupted, time.now);
                 if (call.heedsStop && call.token == token) {
                     call.wake.complete(null);

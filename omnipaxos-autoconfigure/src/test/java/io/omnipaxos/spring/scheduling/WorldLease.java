@@ -92,7 +92,7 @@ final class WorldLease implements Leadership, TokenRenewal {
                 world.jobs.values().forEach(job -> job.runs.drained(this, began, drained));
             }
             if (assigned == token && !drained) {
-                world.jobs.values().forEach(job -> job.runs.interrupt(token));
+                world.jobs.values().forEach(job -> job.runs.interrupt(node, token));
                 admissions.interruptRunning(ending);
             }
             if (assigned == token) {
