@@ -242,9 +242,14 @@ final class JobLedger {
             if (cadence == null || cadence.kind() == Cadence.Kind.INSTANT) {
                 continue;
             } else if (cadence.isCron()) {
+                // An adoption keeps the former schedules that it has seen, although another one may have dropped them
+                // since.
+                boolean isStale = changes.since(LONG_AGO) && !adopt.seen().equals(before.turn());
                 time.check(
                         !declared.reset()
-                                && (!isNew || declared.cursor() >= Math.max(node.bornAt, adopt.now() - GRACE)),
+                                && (!isNew
+                                        || isStale
+                                        || declared.cursor() >= Math.max(node.bornAt, adopt.now() - GRACE)),
                         "a new schedule has a past",
                         adopt);
                 continue;

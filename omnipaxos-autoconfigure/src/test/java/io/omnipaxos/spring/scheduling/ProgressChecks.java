@@ -225,6 +225,9 @@ final class ProgressChecks {
                 && node.refused.hasLasted(3000)
                 && !node.scheduler.full.since(time.now - 3000)
                 && !job.isKey()
+
+                // A lease that has just returned has not been used for a write yet.
+                && !world.outages.since(time.now - world.reaction())
                 && node.lease(job.leadership(node)).isLeader()) {
             // A claim of another job reserves a thread until it is returned, so this job may not have tried to write.
 
