@@ -81,6 +81,7 @@ final class JobLedger {
     private final Queue<Long> recentWrites = new ArrayDeque<>();
     private long adoptedAt = LONG_AGO;
     private long lastClaim = LONG_AGO;
+    private long lastDeferral = LONG_AGO;
     private final Set<WorldNode> adopters = new HashSet<>();
     private JobRecord before = JobRecord.EMPTY;
     private long coldStartAt = LONG_AGO;
@@ -182,6 +183,8 @@ final class JobLedger {
             returned(byId.get(returned.run()));
         } else if (command instanceof JobCommand.Advance advance && advance.passed() != null) {
             passed(node, advance.passed());
+        } else if (command instanceof JobCommand.Advance advance && advance.from() == advance.to()) {
+            lastDeferral = time.now;
         } else if (command instanceof JobCommand.Finish finish) {
             Claimed claimed = byId.get(finish.run());
             claimed.outcome = finish.outcome();
@@ -734,7 +737,7 @@ final class JobLedger {
                 .collect(Collectors.toSet());
         long end = time.now - cadence.millis() - 5000 - 4 * world.reaction();
         ScheduleRecord schedule = record().schedule(key);
-        if (world.isSlow() && schedule != null && schedule.deferredUntil() > time.now - GRACE) {
+        if (world.isSlow() && schedule != null && lastDeferral > time.now - GRACE) {
             // Slow writes can keep a leader from working off its backlog. Deferred times are still to run.
             end = Math.min(end, schedule.cursor() + 1);
         }
