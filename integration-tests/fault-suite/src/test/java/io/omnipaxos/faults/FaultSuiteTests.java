@@ -28,6 +28,21 @@ class FaultSuiteTests {
 
     @Test
     @Tag("gate")
+    void embeddedModeSurvivesTheCommonFaults() throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+
+        run(Map.of("target", "embedded", "seed", "11", "kinds", "kill,pause,cut-connections,aimed-pause"));
+    }
+
+    @Test
+    @Tag("gate")
+    void databaseModeSurvivesTheCommonFaults() throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+
+        run(Map.of("target", "postgresql", "seed", "12", "kinds", "kill,pause,database-restart,aimed-pause"));
+    }
+
+    @Test
     void embeddedModeKeepsItsGuarantees() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
 
@@ -35,7 +50,6 @@ class FaultSuiteTests {
     }
 
     @Test
-    @Tag("gate")
     void postgresKeepsTheGuarantees() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         assumeTrue(new PgBouncer(POSTGRES).isInstalled(), "PgBouncer is not installed");
