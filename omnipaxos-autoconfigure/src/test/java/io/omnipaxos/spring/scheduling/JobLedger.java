@@ -78,6 +78,7 @@ final class JobLedger {
     private final List<Claimed> open = new ArrayList<>();
     private final Map<Turn, Claimed> byId = new HashMap<>();
     private final Map<String, Long> firstCursors = new HashMap<>();
+    private final Map<String, Long> cursorMovedAt = new HashMap<>();
     private final Queue<Long> recentWrites = new ArrayDeque<>();
     private long adoptedAt = LONG_AGO;
     private long lastClaim = LONG_AGO;
@@ -103,6 +104,10 @@ final class JobLedger {
         Outcome outcome;
         boolean superseded;
         boolean finishedInTurn;
+
+        /** Its call was withdrawn after later times were passed over, so any job starts it as a rerun. */
+        boolean withdrawn;
+
         long cancelledAt = NEVER;
     }
 
@@ -138,7 +143,7 @@ final class JobLedger {
     Claimed uncalled(WorldNode node, long token, long scheduled) {
         return claims.stream()
                 .filter(claimed -> claimed.call == null && claimed.node == node && claimed.id.token() == token)
-                .filter(claimed -> claimed.claim.scheduledAt() == scheduled)
+                .filter(claimed -> claimed.claim.scheduledAt() == scheduled && !claimed.withdrawn)
                 .reduce((earlier, later) -> later)
                 .orElse(null);
     }
@@ -190,13 +195,23 @@ final class JobLedger {
             claimed.outcome = finish.outcome();
             claimed.finishedInTurn = !claimed.superseded
                     && node.lease(leadership(node)).holdsLease(finish.run().token());
-            time.check(finish.rerunInterrupted() == reruns, "a result with a wrong option", finish);
+            claimed.withdrawn =
+                    claimed.call == null && finish.outcome() == Outcome.INTERRUPTED && finish.rerunInterrupted();
+            time.check(
+                    finish.rerunInterrupted() == reruns || claimed.withdrawn, "a result with a wrong option", finish);
             runs.finished(claimed, finish);
         } else if (command instanceof JobCommand.Pause pause) {
             pauses.set(pause.paused());
         }
         runs.occupied.set(!runs.atWork().isEmpty() || !open().isEmpty());
-        before = record();
+        JobRecord after = record();
+        for (ScheduleRecord schedule : after.schedules()) {
+            ScheduleRecord former = before.schedule(schedule.key());
+            if (former != null && schedule.cursor() > former.cursor()) {
+                cursorMovedAt.put(schedule.key(), time.now);
+            }
+        }
+        before = after;
         requests.set(isRequested(before));
     }
 
@@ -216,15 +231,12 @@ final class JobLedger {
         recentWrites.add(time.now);
         recentWrites.removeIf(at -> at < time.now - 5000);
         int limit = world.faults.since(time.now - 10_000) ? 60 : 12;
+        // A run can cause a skip or a sign of life each second. Those stay in the window after it has ended.
+        long recentRuns = runs.calls.stream()
+                .filter(call -> call.isAtWork() || Math.abs(time.now - call.ended) < 5000)
+                .count();
         time.check(
-                recentWrites.size()
-                                <= limit
-                                        + 6
-                                                * runs.calls.stream()
-                                                        .filter(call -> call.isAtWork()
-                                                                || Math.abs(time.now - call.ended) < 5000)
-                                                        .count()
-                        || command instanceof JobCommand.Remove,
+                recentWrites.size() <= limit + 6 * recentRuns || command instanceof JobCommand.Remove,
                 "too many writes",
                 name);
     }
@@ -363,7 +375,7 @@ final class JobLedger {
             }
         } else if (claim.trigger() == Trigger.RERUN) {
             time.check(
-                    reruns
+                    (reruns || (claim.attempt() == 2 && ofTime.stream().anyMatch(other -> other.withdrawn)))
                             && ofTime.stream()
                                             .filter(other -> other.claim.trigger() == Trigger.RERUN
                                                     && other.claim.attempt() == claim.attempt())
@@ -408,9 +420,10 @@ final class JobLedger {
         }
         WorldNode node = claimed.node;
         boolean isCatchUp = claim.trigger() == Trigger.CATCH_UP;
-        // A catch-up that any leader has deferred starts as an ordinary run.
-        boolean isDeferredCatchUp =
-                catchesUp && before.schedule(claim.schedule()).deferredUntil() > due + GRACE;
+        // A catch-up that any leader has deferred starts as an ordinary run. Only the latest expired time is one.
+        boolean isDeferredCatchUp = catchesUp
+                && before.schedule(claim.schedule()).deferredUntil() > due + GRACE
+                && !hasExpired(cadence.next(due));
         time.check(
                 !isCatchUp
                         || claimed.sentAt - due > GRACE
@@ -475,7 +488,7 @@ final class JobLedger {
                 "a time of a pause is caught up",
                 claim);
         time.check(
-                isKey() || isCatchUp || isDeferredCatchUp || !unled(due - 3500 - 2 * world.latency, due + GRACE + 1000),
+                isKey() || isCatchUp || isDeferredCatchUp || !hasExpired(due),
                 "a time starts after the grace period",
                 claim);
         time.check(
@@ -529,6 +542,11 @@ final class JobLedger {
                         .mapToInt(other -> other.cadences.size())
                         .sum()
                 >= world.threads;
+    }
+
+    /** Whether no leader could start or defer a time within its grace period. */
+    private boolean hasExpired(long due) {
+        return unled(due - 3500 - 2 * world.latency, due + GRACE + 1000);
     }
 
     private boolean unled(long from, long to) {
@@ -737,8 +755,11 @@ final class JobLedger {
                 .collect(Collectors.toSet());
         long end = time.now - cadence.millis() - 5000 - 4 * world.reaction();
         ScheduleRecord schedule = record().schedule(key);
-        if (world.isSlow() && schedule != null && lastDeferral > time.now - GRACE) {
-            // Slow writes can keep a leader from working off its backlog. Deferred times are still to run.
+        if (world.isSlow()
+                && schedule != null
+                && Math.min(lastDeferral, cursorMovedAt.getOrDefault(key, LONG_AGO)) > time.now - GRACE) {
+            // Slow writes can keep a leader from working off its backlog. Deferred times are still to run
+            // as long as the cursor moves.
             end = Math.min(end, schedule.cursor() + 1);
         }
         for (long next = cadence.next(firstCursor); next < end; next += cadence.millis()) {

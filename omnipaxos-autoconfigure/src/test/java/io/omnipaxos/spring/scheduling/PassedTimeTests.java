@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.service.job.JobRecord.Totals;
+import io.omnipaxos.service.job.RunRecord;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,15 +26,16 @@ class PassedTimeTests {
     }
 
     @Test
-    void aWithdrawnCallDoesNotBringBackTheTimesThatWereSkippedBehindIt() {
+    void withdrawnCallsRunOnTheSuccessorWithoutTheTimesThatWereSkippedBehindThem() {
         SimulatedNode leader = cluster.node();
         leader.asynchronous = true;
         leader.adviceSkips = true;
         cluster.elect(leader.cron(EVERY_TEN_SECONDS));
-        cluster.pass("11s");
+        cluster.pass("25s");
         leader.jobs.pause(JOB).join();
         cluster.pass("20s");
         leader.jobs.resume(JOB).join();
+        cluster.pass("10s");
 
         CompletableFuture<Void> drained = leader.drain();
         cluster.pass("1s");
@@ -41,10 +44,28 @@ class PassedTimeTests {
         cluster.pass("10s");
 
         assertThat(drained).isDone();
-        assertThat(cluster.times()).containsExactly("00:00:40");
+        assertThat(cluster.times()).containsExactly("00:00:10", "00:00:20", "00:00:50", "00:01:00");
         assertThat(cluster.record().totals())
                 .extracting(Totals::started, Totals::interrupted, Totals::skipped)
-                .containsExactly(2L, 1L, 2L);
+                .containsExactly(6L, 2L, 2L);
+    }
+
+    @Test
+    void aWithdrawnCallThatTheRecordHasDroppedCountsAsInterrupted() {
+        SimulatedNode leader = cluster.node();
+        leader.asynchronous = true;
+        leader.adviceSkips = true;
+        cluster.elect(leader.cron(EVERY_TEN_SECONDS));
+        cluster.pass("1025s");
+        leader.jobs.pause(JOB).join();
+        cluster.pass("20s");
+
+        CompletableFuture<Void> drained = leader.drain();
+        cluster.pass("3s");
+
+        assertThat(drained).isDone();
+        assertThat(cluster.record().runs()).hasSize(100).allMatch(RunRecord::rerunPending);
+        assertThat(leader.jobs.count(JOB, ScheduledJobs.Event.INTERRUPTED)).isEqualTo(2);
     }
 
     @Test
@@ -85,6 +106,20 @@ class PassedTimeTests {
 
     @Test
     void theTimesOfAnOutageExpireAlthoughARunWasAbandonedInIt() {
+        abandonRunInOutageUntil("00:03:00");
+
+        assertThat(cluster.times()).containsExactly("00:00:10");
+        assertThat(cluster.record().totals().missed()).isOne();
+    }
+
+    @Test
+    void aTimeDoesNotExpireDuringTheRenewalThatFollowsAnOutage() {
+        abandonRunInOutageUntil("00:01:46");
+
+        assertThat(cluster.times()).containsExactly("00:00:10", "00:00:50");
+    }
+
+    private void abandonRunInOutageUntil(String end) {
         SimulatedNode leader = cluster.node();
         leader.options = new JobOptions(JOB, "", false, false, Duration.ofSeconds(3));
         cluster.elect(leader.cron("10,50 0 * * * *"));
@@ -94,16 +129,15 @@ class PassedTimeTests {
             leader.suspend();
             cluster.pass("20s");
         };
-        cluster.pass("3m");
+        cluster.pass("40s");
+        cluster.pass(Duration.between(cluster.now, Instant.parse("2027-01-01T" + end + "Z")));
 
         leader.resume();
-        cluster.pass("2s");
+        cluster.pass("5s");
         otherWork.close();
         cluster.pass("5s");
 
         assertThat(cluster.renewals).isOne();
-        assertThat(cluster.times()).containsExactly("00:00:10");
-        assertThat(cluster.record().totals().missed()).isOne();
     }
 
     @Test

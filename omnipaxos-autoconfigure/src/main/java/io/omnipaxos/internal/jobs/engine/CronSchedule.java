@@ -236,7 +236,9 @@ public final class CronSchedule implements Schedule {
         boolean waitedForRun =
                 !previous.running() || (!situation.draining() && previous.holdsBack(time, situation.gapEnd()));
         long busyUntil = Math.max(situation.busyUntil(), waitedForRun ? previous.end() : LONG_AGO);
-        long since = Math.max(waitingSince(time, record, situation), Math.max(busyUntil, situation.gapEnd()));
+        // A time usually starts right after a gap. During a drain it cannot, and might expire within one step.
+        long gapEnd = situation.draining() && !isExpired(time, record, situation) ? LONG_AGO : situation.gapEnd();
+        long since = Math.max(waitingSince(time, record, situation), Math.max(busyUntil, gapEnd));
         return situation.running() || situation.now() - since < step
                 ? null
                 : new Adjustment(record.cursor(), situation.now() + step, null);

@@ -94,7 +94,7 @@ final class JobRuns {
         active.remove(run);
     }
 
-    /** A handover does not wait for queued calls. The next leader runs their times. */
+    /** A handover does not wait for queued calls. Their claims are {@linkplain #returned returned}. */
     void withdrawQueued(JobLeadership tenure) {
         for (ActiveRun run : active) {
             if (run.state() == RunState.QUEUED && !tenure.admits(run.token())) {
@@ -112,11 +112,15 @@ final class JobRuns {
                 .forEach(ActiveRun::overtake);
     }
 
-    /** The method was not called, so the time goes back to the schedule, unless that would also bring back times that were passed over. */
+    /**
+     * The method was not called, so the time goes back to the schedule. If that would also bring back times that were passed over, it
+     * starts as a rerun instead, which is safe for any job.
+     */
     void returned(ActiveRun run) {
         active.remove(run);
         if (run.isOvertaken()) {
-            finish(run, Outcome.INTERRUPTED, 0, null);
+            finished.add(new Finished(
+                    run, new JobCommand.Finish(run.id(), Outcome.INTERRUPTED, 0, null, true), writer.sequence()));
         } else if (run.isRecorded()) {
             unstarted.add(run);
         } else {
@@ -223,7 +227,12 @@ final class JobRuns {
 
     void resultWritten(Input.Written result) {
         if (result != Input.Written.UNKNOWN) {
-            step.change(finished.remove(0).run(), Effect.Action.RELEASE);
+            ActiveRun run = finished.remove(0).run();
+            step.change(run, Effect.Action.RELEASE);
+            if (result == Input.Written.REFUSED && run.isOvertaken() && run.state() == RunState.RETURNED) {
+                // The record drops the oldest of many queued calls, so no rerun follows.
+                step.emit(new Notice.RunInterrupted(run.claim()));
+            }
         }
     }
 
