@@ -80,6 +80,19 @@ class JobMoveSimulationTests {
     }
 
     @Test
+    void twoLeadershipsThatStartColdAtTheSameInstantShareTheFirstRunOfAPeriod() {
+        SimulatedNode old = cluster.node().fixedRate(Duration.ofMinutes(1), Duration.ZERO);
+        SimulatedNode updated = cluster.node().named().fixedRate(Duration.ofMinutes(1), Duration.ZERO);
+        cluster.elect(old);
+        cluster.pass("3s");
+
+        cluster.assignName(updated);
+        cluster.pass("70s");
+
+        assertThat(cluster.times()).containsExactly("00:00:30", "00:01:30");
+    }
+
+    @Test
     void aHigherTokenWaitsForTheRunOfTheOtherLeadership() {
         SimulatedNode updated = observe(
                         cluster.node().options("job", false, true).named(), () -> {})

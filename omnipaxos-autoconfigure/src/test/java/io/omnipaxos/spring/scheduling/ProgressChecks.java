@@ -95,7 +95,8 @@ final class ProgressChecks {
             checkProgress(record, cadences, due);
         }
         onTime.set(free.isOn() && !cadences.isEmpty() && (record.paused() || due > time.now - 1000 && due != NEVER));
-        overdue.set(!record.paused()
+        // A pause, a run or a drain ends a delay, even if it begins and ends between two checks.
+        overdue.set(!job.pauses.since(time.now - 300)
                 && due < time.now
                 && !job.runs.occupied.since(time.now - 300)
                 && !world.drains.since(time.now - 300)

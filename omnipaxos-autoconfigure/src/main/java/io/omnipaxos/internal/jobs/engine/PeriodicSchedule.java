@@ -87,10 +87,28 @@ public record PeriodicSchedule(
         if (record.cursor() > now + Math.max(millis(period), millis(initialDelay)) + CLOCK_TOLERANCE) {
             return Adjustment.moveTo(now + millis(period));
         }
+        RunRecord started = runFor(record.cursor(), context.job());
+        if (started != null) {
+            // The cold start of a second leadership can reset the cursor to a time that the first one has started.
+            long end = started.claim().startedAt() + Math.max(0, started.durationMillis());
+            return Adjustment.moveTo((fixedDelay ? end : record.cursor()) + millis(period));
+        }
         long afterRun = situation.busyUntil() + millis(period);
         // During a long run the cursor moves once per period, so that a successor does not find the job overdue.
         boolean isEarly = record.cursor() < afterRun && (!situation.running() || record.cursor() <= now);
         return fixedDelay && isEarly ? Adjustment.moveTo(afterRun) : passOverdue(record.cursor(), situation, context);
+    }
+
+    private @Nullable RunRecord runFor(long time, JobRecord job) {
+        for (RunRecord run : job.runs()) {
+            RunRecord.Claim claim = run.claim();
+            if (claim.scheduledAt() == time
+                    && claim.isScheduled()
+                    && claim.schedule().equals(key())) {
+                return run;
+            }
+        }
+        return null;
     }
 
     /** Of several periods that are due, only the latest one runs. */
