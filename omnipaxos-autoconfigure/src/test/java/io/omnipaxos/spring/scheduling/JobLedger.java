@@ -27,6 +27,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** One job of a {@link JobWorld}: its options, and all that the log has committed for it. Checks each command against the manual. */
 final class JobLedger {
@@ -79,6 +80,7 @@ final class JobLedger {
     private final Map<Turn, Claimed> byId = new HashMap<>();
     private final Map<String, Long> firstCursors = new HashMap<>();
     private final Map<String, Long> cursorMovedAt = new HashMap<>();
+    private final Set<Long> hiddenTimes = new HashSet<>();
     private final Queue<Long> recentWrites = new ArrayDeque<>();
     private long adoptedAt = LONG_AGO;
     private long lastClaim = LONG_AGO;
@@ -182,6 +184,7 @@ final class JobLedger {
         } else if (command instanceof JobCommand.Adopt adopt) {
             checkDeclarations(node, adopt);
             adopted(node, adopt);
+            findHiddenTimes();
         } else if (command instanceof JobCommand.Start start) {
             claimed(node, start);
         } else if (command instanceof JobCommand.Return returned) {
@@ -342,6 +345,28 @@ final class JobLedger {
                                 || adopt.now() >= claimed.claim.startedAt() + timeout,
                         "the successor has not waited for a run",
                         claimed.claim);
+            }
+        }
+    }
+
+    /**
+     * A new expression inherits the started ranges of all former ones. If the range of one covers a waiting time of another, and the new
+     * expression has that time too, the record cannot show that it has not started. It is then left out without a report.
+     */
+    private void findHiddenTimes() {
+        for (ScheduleRecord added : record().schedules()) {
+            Cadence heir = Cadence.of(added.key());
+            if (heir == null || !heir.isCron() || before.schedule(added.key()) != null) {
+                continue;
+            }
+            for (ScheduleRecord former : before.schedules()) {
+                Cadence cadence = Cadence.of(former.key());
+                if (cadence != null && cadence.isCron()) {
+                    LongStream.iterate(cadence.next(former.cursor()), due -> due <= time.now, cadence::next)
+                            .filter(due ->
+                                    due % heir.millis() == 0 && added.started().contains(due))
+                            .forEach(hiddenTimes::add);
+                }
             }
         }
     }
@@ -767,7 +792,9 @@ final class JobLedger {
             time.check(
                     started.contains(due)
                             || passed.stream().anyMatch(times -> times.spans(due))
-                            || (changes.touches(due - GRACE, due + GRACE) || replaced.touches(due, due))
+                            || (changes.touches(due - GRACE, due + GRACE)
+                                            || replaced.touches(due, due)
+                                            || hiddenTimes.contains(due))
                                     && (due % 60_000 != 0
                                             || !cadences.get(0).isCron()
                                             || mayBeLacking
