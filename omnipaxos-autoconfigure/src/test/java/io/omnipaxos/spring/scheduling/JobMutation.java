@@ -21,7 +21,7 @@ enum JobMutation {
     CLAIM_AHEAD_OF_THE_THREAD(
             5, "JobTimer", "return phase == Phase.READY || phase == Phase.AHEAD;", "return hasThread() || isQueued();"),
     UNKNOWN_CLAIM_IS_KEPT(
-            27,
+            36,
             "RunStarter",
             "if (result == Input.Written.UNKNOWN) {\n            giveBack(run);",
             "if (result == Input.Written.UNKNOWN) {\n            refused(run);"),
