@@ -146,7 +146,9 @@ final class OwnLeadership {
      * long, nor after release.
      */
     boolean isAble() {
-        boolean undecided = parts.ticks() - undecidedSinceTick > ticksOf(ReplicaSettings.MAX_STALL_TIMEOUTS);
+        // The followers' acknowledgements wait until the write in progress has ended, so its time is not held against them.
+        long answersReadAtTick = parts.ticks() - parts.log().writingTicks();
+        boolean undecided = answersReadAtTick - undecidedSinceTick > ticksOf(ReplicaSettings.MAX_STALL_TIMEOUTS);
         boolean unpromised = parts.ticks() - preparingSinceTick > patienceTicks();
         return !undecided
                 && !unpromised

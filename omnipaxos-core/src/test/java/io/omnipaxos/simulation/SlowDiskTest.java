@@ -43,14 +43,20 @@ class SlowDiskTest {
     @CsvSource({"1, 1000", "3, 150", "3, 400", "3, 1000", "3, 2000", "5, 1000"})
     @Tag("seeded")
     void equallySlowDisksCostNoLeader(int nodes, long syncMillis) {
-        Share.forEachSeed(SEEDS, seed -> {
-            Simulation simulation = settled(seed, nodes);
-            slowDown(simulation, List.copyOf(simulation.nodes()), syncMillis);
+        Share.forEachSeed(SEEDS, seed -> assertOneLeadership(settled(seed, nodes), syncMillis));
+    }
 
-            write(simulation, 120);
+    @Test
+    void acknowledgementsThatWaitBehindTheLeadersNextWriteCostNoLeader() {
+        assertOneLeadership(settled(81548706, 3), 2000);
+    }
 
-            assertThat(simulation.leaderships()).isEqualTo(1);
-        });
+    private static void assertOneLeadership(Simulation simulation, long syncMillis) {
+        slowDown(simulation, List.copyOf(simulation.nodes()), syncMillis);
+
+        write(simulation, 120);
+
+        assertThat(simulation.leaderships()).isEqualTo(1);
     }
 
     @Test
