@@ -39,7 +39,7 @@ class StageCoverageTests {
                 "usual; sample-app []",
                 "faults; fault-suite [gate, long]",
                 "core; omnipaxos-core [share]",
-                "boot-4; on-spring-boot-4.0 []"
+                "more-boot; on-spring-boot-4.0 []"
             })
     void aMissingStageIsDetected(String name, String lost) {
         List<Stage> others =
