@@ -61,6 +61,9 @@ final class OwnLeadership {
     private long changedAtTick = -1;
 
     private long undecidedSinceTick;
+    /** The followers' acknowledgements wait until the write in progress has ended, so its time is not held against them. */
+    private long answersReadAtTick;
+
     private long decidedAtLastTick;
     private long refusedSinceTick;
     private long slowUntilTick;
@@ -146,8 +149,6 @@ final class OwnLeadership {
      * long, nor after release.
      */
     boolean isAble() {
-        // The followers' acknowledgements wait until the write in progress has ended, so its time is not held against them.
-        long answersReadAtTick = parts.ticks() - parts.log().writingTicks();
         boolean undecided = answersReadAtTick - undecidedSinceTick > ticksOf(ReplicaSettings.MAX_STALL_TIMEOUTS);
         boolean unpromised = parts.ticks() - preparingSinceTick > patienceTicks();
         return !undecided
@@ -487,6 +488,7 @@ final class OwnLeadership {
             undecidedSinceTick = parts.ticks();
         }
         decidedAtLastTick = decided;
+        answersReadAtTick = parts.ticks() - parts.log().writingTicks();
     }
 
     /**
