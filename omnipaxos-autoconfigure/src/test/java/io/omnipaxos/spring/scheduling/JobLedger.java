@@ -718,7 +718,7 @@ final class JobLedger {
             case PREVIOUS_RUN ->
                 overlaps && cadence.isCron()
                         ? disturbed || isDisturbedSince(due - 2 * GRACE) || slowLog
-                        : (runs.occupied.since(before) || world.drains.since(before))
+                        : (runs.occupied.since(before) || world.drains.since(before) || node.draining.since(before))
                                 && (delayed
                                         || runs.occupied.lastedSince(before)
                                         || runs.occupied.touches(due - 20, due + 20)

@@ -27,10 +27,8 @@ class PassedTimeTests {
 
     @Test
     void withdrawnCallsRunOnTheSuccessorWithoutTheTimesThatWereSkippedBehindThem() {
-        SimulatedNode leader = cluster.node();
-        leader.asynchronous = true;
-        leader.adviceSkips = true;
-        cluster.elect(leader.cron(EVERY_TEN_SECONDS));
+        SimulatedNode leader = nodeWithBusyExecutor();
+        cluster.elect(leader);
         cluster.pass("25s");
         leader.jobs.pause(JOB).join();
         cluster.pass("20s");
@@ -51,11 +49,38 @@ class PassedTimeTests {
     }
 
     @Test
+    void withdrawnCallsAreQueuedOnASuccessorThatIsNeverIdle() {
+        SimulatedNode leader = nodeWithBusyExecutor();
+        cluster.elect(leader);
+        cluster.pass("35s");
+        leader.jobs.pause(JOB).join();
+        cluster.pass("10s");
+        leader.jobs.resume(JOB).join();
+        CompletableFuture<Void> drained = leader.drain();
+        cluster.pass("1s");
+        assertThat(drained).isDone();
+        assertThat(cluster.record().runs()).hasSize(3).allMatch(RunRecord::rerunPending);
+
+        SimulatedNode successor = cluster.node();
+        successor.asynchronous = true;
+        successor.leavesCallsRunning = true;
+        cluster.elect(successor.cron(EVERY_TEN_SECONDS));
+        cluster.pass("10s");
+
+        assertThat(cluster.record().pendingRerun()).isNull();
+    }
+
+    private SimulatedNode nodeWithBusyExecutor() {
+        SimulatedNode node = cluster.node();
+        node.asynchronous = true;
+        node.adviceSkips = true;
+        return node.cron(EVERY_TEN_SECONDS);
+    }
+
+    @Test
     void aWithdrawnCallThatTheRecordHasDroppedCountsAsInterrupted() {
-        SimulatedNode leader = cluster.node();
-        leader.asynchronous = true;
-        leader.adviceSkips = true;
-        cluster.elect(leader.cron(EVERY_TEN_SECONDS));
+        SimulatedNode leader = nodeWithBusyExecutor();
+        cluster.elect(leader);
         cluster.pass("1025s");
         leader.jobs.pause(JOB).join();
         cluster.pass("20s");
@@ -83,6 +108,39 @@ class PassedTimeTests {
         cluster.pass("20s");
 
         assertThat(cluster.times()).containsExactly("00:00:10", "00:00:20");
+    }
+
+    @Test
+    void theTimesOfAPauseStaySkippedAfterTheClockWasBehind() {
+        SimulatedNode leader = cluster.node().cron(EVERY_TEN_SECONDS);
+        cluster.elect(leader);
+        leader.jobs.pause(JOB).join();
+        cluster.pass("34s");
+        leader.jobs.resume(JOB).join();
+        cluster.pass("1s");
+
+        leader.clock(Duration.ofHours(-1));
+        cluster.pass("2s");
+        leader.clock(Duration.ZERO);
+        cluster.pass("5s");
+
+        assertThat(cluster.times()).containsExactly("00:00:40");
+    }
+
+    @Test
+    void aClockThatIsSetBackByWholePeriodsCostsFewWrites() {
+        SimulatedNode leader = cluster.node().fixedRate(Duration.ofMinutes(1), Duration.ZERO);
+        cluster.elect(leader);
+        cluster.pass("600s");
+        long before = cluster.appends;
+        cluster.afterApply = () -> assertThat(cluster.appends - before).isLessThan(20);
+        cluster.started.clear();
+
+        leader.clock(Duration.ofMinutes(-8));
+        cluster.pass("130s");
+
+        assertThat(cluster.started).hasSize(2);
+        assertThat(cluster.appends - before).isLessThan(20);
     }
 
     @Test

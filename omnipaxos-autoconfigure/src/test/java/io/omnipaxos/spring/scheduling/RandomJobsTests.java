@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.spring.Share;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,11 @@ class RandomJobsTests {
         assertThat(RandomJobScenario.run(seed))
                 .as("seed %d", seed)
                 .anyMatch(line -> line.parts().contains("call"));
+    }
+
+    @Test
+    void aJobThatChangesItsLeadershipWaitsForARunThatOutlivesTheFormerOne() {
+        jobsKeepTheirPromisesUnderRandomFaults(619720642);
     }
 
     @ParameterizedTest

@@ -17,6 +17,7 @@ import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.JobTask;
 import io.omnipaxos.internal.jobs.runtime.JobWork;
 import io.omnipaxos.internal.jobs.runtime.Launcher;
+import io.omnipaxos.internal.jobs.runtime.RunCall;
 import io.omnipaxos.internal.jobs.runtime.SpringTimes;
 import io.omnipaxos.internal.jobs.runtime.TimerBinding;
 import io.omnipaxos.internal.outcome.RunProgress;
@@ -80,6 +81,7 @@ final class SimulatedNode implements Leadership {
     Supplier<Fault> faults = () -> Fault.NONE;
     Runnable work = () -> {};
     boolean adviceSkips;
+    boolean leavesCallsRunning;
     JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false);
     Consumer<Runnable> wrapper = Runnable::run;
     UnaryOperator<Launcher> launchers = UnaryOperator.identity();
@@ -249,7 +251,9 @@ final class SimulatedNode implements Leadership {
         Runnable method = () -> {
             cluster.started.add(new SimulatedCluster.Started(
                     pid, ScheduledRun.current().orElseThrow().scheduledTime(), cluster.now));
-            if (!adviceSkips) {
+            if (leavesCallsRunning) {
+                WorkContext.current().values(RunCall.class).get(0).admit();
+            } else if (!adviceSkips) {
                 asMethod(work);
             }
         };

@@ -80,6 +80,7 @@ final class WorldLease implements Leadership, TokenRenewal {
         drain = result;
         world.time.note(node + " drains '" + name + "'");
         world.drains.begin();
+        node.draining.begin();
         long began = world.time.now;
         Ballot ending = ballot;
         admissions.stopFor(ending);
@@ -106,6 +107,7 @@ final class WorldLease implements Leadership, TokenRenewal {
         CompletableFuture<Boolean> over = result.copy();
         world.time.after(JobWorld.DRAIN + 1, () -> over.complete(true));
         unused = over.thenRun(world.drains::end);
+        unused = result.thenRun(node.draining::end);
         return result;
     }
 

@@ -68,6 +68,9 @@ final class WorldNode implements JobThread, ServiceLog {
     final Map<String, String> leadershipOf = new HashMap<>();
     final Periods frozen;
 
+    /** Unlike the cluster, a node that is frozen in a handover does not see it end at the drain timeout. */
+    final Periods draining;
+
     /** It is paused, cut off or dead. */
     final Periods silence;
 
@@ -121,6 +124,7 @@ final class WorldNode implements JobThread, ServiceLog {
         pid = world.everyNode.size() + 1;
         bornAt = time.now;
         frozen = new Periods(time);
+        draining = new Periods(time);
         silence = new Periods(time);
         stutters = new Periods(time);
         refused = new Periods(time);

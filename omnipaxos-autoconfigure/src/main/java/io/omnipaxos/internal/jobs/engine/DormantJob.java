@@ -39,6 +39,7 @@ public final class DormantJob {
     // PauseTracker
     long pauseSeenAt = Schedule.LONG_AGO;
     long pausedUntil = Schedule.LONG_AGO;
+    long clockSetBackTo = Schedule.NEVER;
 
     // OtherLeaders
     long lackedSince = Schedule.NEVER;

@@ -193,13 +193,7 @@ public final class JobAdoption {
     }
 
     private boolean isRunningElsewhere(JobRecord record) {
-        return record.runs().stream()
-                .filter(run -> run.id().token() != tenure.token() || run.claim().node() != tenure.pid())
-                .filter(UnfinishedRuns::isUnreported)
-                .anyMatch(run -> step.view()
-                        .isLive(
-                                run.id().token(),
-                                holder -> holder == run.claim().node()));
+        return record.runs().stream().anyMatch(unfinished::hasOtherLiveToken);
     }
 
     /** Whether to take the job from a higher token now. Unless a run is due, that waits until it disturbs no other work. */

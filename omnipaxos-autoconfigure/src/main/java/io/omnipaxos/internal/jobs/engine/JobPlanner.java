@@ -276,12 +276,12 @@ final class JobPlanner {
         }
         Turn unassigned = new Turn(0, 0);
         RunRecord rerun = record.paused() ? null : record.pendingRerun();
+        if (rerun != null && timer == timers.get(0) && (runs.isIdle() || isWithdrawnCall(rerun, timer))) {
+            Claim interrupted = rerun.claim();
+            Claim again = claim(timer, Trigger.RERUN, interrupted.scheduledAt(), interrupted.attempt() + 1);
+            return new JobCommand.Start(unassigned, again, 0, 0);
+        }
         if (timer == timers.get(0) && runs.isIdle()) {
-            if (rerun != null) {
-                Claim interrupted = rerun.claim();
-                Claim again = claim(timer, Trigger.RERUN, interrupted.scheduledAt(), interrupted.attempt() + 1);
-                return new JobCommand.Start(unassigned, again, 0, 0);
-            }
             if (!record.requestedReruns().isEmpty()) {
                 long time = record.requestedReruns().get(0);
                 return new JobCommand.Start(unassigned, claim(timer, Trigger.MANUAL_RERUN, time, 1), 0, 0);
@@ -298,6 +298,11 @@ final class JobPlanner {
                 ? null
                 : new JobCommand.Start(
                         unassigned, claim(timer, due.trigger(), due.time(), 1), schedule.cursor(), due.nextCursor());
+    }
+
+    /** A call that never left its executor's queue joins the queue again at once, because a job with a queue may never be idle. */
+    private static boolean isWithdrawnCall(RunRecord run, JobTimer timer) {
+        return timer.spec().asynchronous() && run.durationMillis() == 0;
     }
 
     /** A time identifies a run, so a requested run takes neither a whole second, which cron may use, nor the time of a past or a due run. */

@@ -85,7 +85,9 @@ public record PeriodicSchedule(
     public @Nullable Adjustment adjustment(ScheduleRecord record, Situation situation, Context context) {
         long now = situation.now();
         if (record.cursor() > now + Math.max(millis(period), millis(initialDelay)) + CLOCK_TOLERANCE) {
-            return Adjustment.moveTo(now + millis(period));
+            // From a time that has run, the next rule would move the cursor ahead again.
+            long next = now + millis(period);
+            return Adjustment.moveTo(runFor(next, context.job()) == null ? next : next + 1);
         }
         RunRecord started = runFor(record.cursor(), context.job());
         if (started != null) {

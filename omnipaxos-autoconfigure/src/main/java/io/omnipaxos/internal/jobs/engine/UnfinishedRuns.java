@@ -52,6 +52,9 @@ final class UnfinishedRuns {
 
     private long signedAt = Schedule.LONG_AGO;
 
+    /** When this leader last saw a run under another leadership. Its first sign of life follows the end of that leadership. */
+    private long otherTokenLiveAt = Schedule.LONG_AGO;
+
     private final class Sign {
 
         final RunRecord run;
@@ -128,6 +131,9 @@ final class UnfinishedRuns {
             }
         }
         for (RunRecord run : record.runs()) {
+            if (tenure.isAdmitting() && run.isRunning() && hasOtherLiveToken(run)) {
+                otherTokenLiveAt = now;
+            }
             if (!isUnreported(run) && awaited.contains(run.id())) {
                 occupied(run, Math.min(now, run.claim().startedAt() + run.durationMillis()));
             }
@@ -233,9 +239,19 @@ final class UnfinishedRuns {
         if (policy.waitForUnfinished() && now < deadline(run)) {
             return true;
         }
+        boolean awaitsFirstSign = Math.abs(now - tenure.admittingSince()) < SILENCE_MILLIS
+                || (Math.abs(now - otherTokenLiveAt) < SILENCE_MILLIS && !hasOtherLiveToken(run));
         return tenure.isAdmitting()
-                && Math.abs(now - tenure.admittingSince()) < SILENCE_MILLIS
+                && awaitsFirstSign
                 && step.view().isInContact(run.claim().node());
+    }
+
+    /** Whether a run without a result belongs to another leadership that has not ended. */
+    boolean hasOtherLiveToken(RunRecord run) {
+        long node = run.claim().node();
+        return (run.id().token() != tenure.token() || node != tenure.pid())
+                && isUnreported(run)
+                && step.view().isLive(run.id().token(), holder -> holder == node);
     }
 
     /** A clock that was ahead at the start of the run cannot extend the wait beyond one timeout. */
