@@ -34,6 +34,11 @@ class RandomJobsTests {
         jobsKeepTheirPromisesUnderRandomFaults(619720642);
     }
 
+    @Test
+    void aHandoverWaitsForAResultBehindARefusedClaim() {
+        jobsKeepTheirPromisesUnderRandomFaults(760952464);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 2, 3, 1058})
     void theSameSeedGivesTheSameTranscript(long seed) {

@@ -224,7 +224,10 @@ public final class JobMachine {
             step.emit(WakeAt.NOW);
         } else {
             timers.forEach(JobTimer::nothingClaimed);
-            runs.releaseUnwritten();
+            // A claim that a pause has overtaken is no sign that the results cannot be written.
+            if (result != Input.Written.REFUSED || !(command instanceof JobCommand.Start)) {
+                runs.releaseUnwritten();
+            }
             step.emit(WakeAt.NEXT_TICK);
         }
     }
