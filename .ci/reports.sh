@@ -6,16 +6,17 @@ read_reports() {
   find . -type f \( -path '*/surefire-reports/TEST-*.xml' -o -path '*/failsafe-reports/TEST-*.xml' \) -newer "$1" -exec awk "$2" {} +
 }
 
-# count_tests MARK: sums up the reports.
+# count_tests MARK: sums up the reports. Their own totals count a parameterized class only once.
 count_tests() {
   read_reports "$1" '
       function attribute(name) {
         return match($0, " " name "=\"[0-9]+\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : 0
       }
       FNR == 1 { seen = 0 }
+      /^ *<testcase / { tests++ }
       /<testsuite / { open = 1 }
       open && !seen {
-        tests += attribute("tests"); failed += attribute("errors") + attribute("failures"); skipped += attribute("skipped")
+        failed += attribute("errors") + attribute("failures"); skipped += attribute("skipped")
         if (/>/) { open = 0; seen = 1 }
       }
       END { printf "%d %d %d\n", tests - failed - skipped, failed, skipped }
