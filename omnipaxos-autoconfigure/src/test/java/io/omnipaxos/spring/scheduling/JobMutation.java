@@ -26,7 +26,7 @@ enum JobMutation {
             "if (result == Input.Written.UNKNOWN) {\n            giveBack(run);",
             "if (result == Input.Written.UNKNOWN) {\n            refused(run);"),
     SHORT_PERIOD_RUNS_IN_A_PAUSE(13, "RunStarter", "!record.paused() && ", ""),
-    RESULT_IS_NOT_WRITTEN_AGAIN(2, "JobRuns", "if (result != Input.Written.UNKNOWN) {", "if (true) {"),
+    RESULT_IS_NOT_WRITTEN_AGAIN(2, "JobRuns", "isOwnRun && result != Input.Written.UNKNOWN", "isOwnRun"),
     RETURNED_CLAIM_KEEPS_ITS_ADMISSION(
             25,
             "JobRuns",

@@ -70,6 +70,47 @@ class PassedTimeTests {
         assertThat(cluster.record().pendingRerun()).isNull();
     }
 
+    @Test
+    void withdrawnCallsFailInsteadOfStartingAfterALongOutage() {
+        withdrawCallsBeforeLongOutage();
+
+        cluster.elect(cluster.node().cron(EVERY_TEN_SECONDS));
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).first().isEqualTo("04:59:50");
+        assertThat(cluster.record().runs())
+                .filteredOn(run -> run.outcome() == RunRecord.Outcome.FAILED)
+                .hasSize(2)
+                .allSatisfy(run -> assertThat(run.error()).contains("withdrew", "grace period"));
+    }
+
+    @Test
+    void aJobThatRepeatsInterruptedRunsStartsWithdrawnCallsAfterALongOutage() {
+        withdrawCallsBeforeLongOutage();
+
+        SimulatedNode successor = cluster.node();
+        successor.options = new JobOptions(JOB, "", false, true, Duration.ZERO);
+        cluster.elect(successor.cron(EVERY_TEN_SECONDS));
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).startsWith("00:00:10", "00:00:20", "04:59:50");
+    }
+
+    private void withdrawCallsBeforeLongOutage() {
+        SimulatedNode leader = nodeWithBusyExecutor();
+        cluster.elect(leader);
+        cluster.pass("25s");
+        leader.jobs.pause(JOB).join();
+        cluster.pass("20s");
+        leader.jobs.resume(JOB).join();
+        CompletableFuture<Void> drained = leader.drain();
+        cluster.pass("1s");
+        assertThat(drained).isDone();
+        cluster.loseLeader();
+        cluster.started.clear();
+        cluster.pass("5h");
+    }
+
     private SimulatedNode nodeWithBusyExecutor() {
         SimulatedNode node = cluster.node();
         node.asynchronous = true;

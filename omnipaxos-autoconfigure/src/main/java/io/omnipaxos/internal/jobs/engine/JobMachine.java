@@ -217,8 +217,8 @@ public final class JobMachine {
             adoption.written(result);
         } else if (command instanceof JobCommand.Return) {
             runs.returnWritten(result);
-        } else if (command instanceof JobCommand.Finish) {
-            runs.resultWritten(result);
+        } else if (command instanceof JobCommand.Finish finish) {
+            runs.resultWritten(finish, result);
         }
         if (result == Input.Written.ACCEPTED) {
             step.emit(WakeAt.NOW);

@@ -207,6 +207,10 @@ final class JobPlanner {
     }
 
     private void advance(ScheduleRecord schedule, long nextTime, Adjustment adjustment) {
+        PassedTimes passed = adjustment.passed();
+        if (passed != null && passed.reason().isMissed() && runs.expireWithdrawnCall()) {
+            return;
+        }
         long now = tenure.now();
         JobCommand advance = new JobCommand.Advance(
                 writer.nextTurn(tenure.token()),
@@ -214,8 +218,7 @@ final class JobPlanner {
                 schedule.cursor(),
                 adjustment.cursor(),
                 adjustment.deferredUntil(),
-                adjustment.passed());
-        PassedTimes passed = adjustment.passed();
+                passed);
         List<Notice> notices = new ArrayList<>();
         if (passed != null) {
             runs.timesPassed(schedule.key());

@@ -128,6 +128,20 @@ final class JobRuns {
         }
     }
 
+    /**
+     * Called before times are recorded as missed. A withdrawn call is older than those, so only a job that repeats interrupted runs
+     * still starts it. Returns whether a command was written.
+     */
+    boolean expireWithdrawnCall() {
+        RunRecord call = step.view().record().pendingRerun();
+        if (rerunInterrupted || call == null || call.durationMillis() != 0) {
+            return false;
+        }
+        String error = "A handover withdrew this queued call, and no leader started it within the grace period";
+        writer.write(new JobCommand.Finish(call.id(), Outcome.FAILED, 0, error, false), List.of());
+        return true;
+    }
+
     /** Follows a run that has ended or was abandoned. The latter is reported again when its work ends. */
     void ended(ActiveRun run, RunStatus.Result result, Duration elapsed) {
         int position = active.indexOf(run);
@@ -225,8 +239,9 @@ final class JobRuns {
         return true;
     }
 
-    void resultWritten(Input.Written result) {
-        if (result != Input.Written.UNKNOWN) {
+    void resultWritten(JobCommand.Finish command, Input.Written result) {
+        boolean isOwnRun = !finished.isEmpty() && finished.get(0).command().equals(command);
+        if (isOwnRun && result != Input.Written.UNKNOWN) {
             ActiveRun run = finished.remove(0).run();
             step.change(run, Effect.Action.RELEASE);
             if (result == Input.Written.REFUSED && run.isOvertaken() && run.state() == RunState.RETURNED) {
