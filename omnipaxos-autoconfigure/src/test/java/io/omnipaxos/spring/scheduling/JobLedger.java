@@ -722,6 +722,7 @@ final class JobLedger {
                                 && (delayed
                                         || runs.occupied.lastedSince(before)
                                         || runs.occupied.touches(due - 20, due + 20)
+                                        || isBacklogOfSlowJob(due, cadence)
                                         || !cadence.isCron());
             case SCHEDULER_BUSY ->
                 time.now - due >= cadence.millis()
@@ -736,6 +737,17 @@ final class JobLedger {
                                 // A failed claim of another job reserves a thread until it is returned.
                                 || (node.refused.since(before) && competesForThreads()));
         };
+    }
+
+    /** A job whose last run took a whole interval does not work off the times that pass before a late run is claimed. */
+    private boolean isBacklogOfSlowJob(long due, Cadence cadence) {
+        boolean wasSlow = runs.calls.stream()
+                .filter(call -> call.isScheduled() && call.ended < due)
+                .reduce((earlier, later) -> later)
+                .filter(call -> call.ended - call.began >= cadence.millis())
+                .isPresent();
+        return wasSlow
+                && claims.stream().anyMatch(late -> late.claim.scheduledAt() < due && due <= late.claim.startedAt());
     }
 
     /** Called after the faults have ended, and all runs with them. */

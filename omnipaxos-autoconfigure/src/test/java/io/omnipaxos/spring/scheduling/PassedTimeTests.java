@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Times that are passed over around queued calls, wrong clocks, backlogs and outages, in virtual time. */
 class PassedTimeTests {
@@ -45,7 +47,7 @@ class PassedTimeTests {
         assertThat(cluster.times()).containsExactly("00:00:10", "00:00:20", "00:00:50", "00:01:00");
         assertThat(cluster.record().totals())
                 .extracting(Totals::started, Totals::interrupted, Totals::skipped)
-                .containsExactly(6L, 2L, 2L);
+                .containsExactly(7L, 3L, 2L);
     }
 
     @Test
@@ -74,10 +76,13 @@ class PassedTimeTests {
     void withdrawnCallsFailInsteadOfStartingAfterALongOutage() {
         withdrawCallsBeforeLongOutage();
 
-        cluster.elect(cluster.node().cron(EVERY_TEN_SECONDS));
+        SimulatedNode successor = cluster.node().cron(EVERY_TEN_SECONDS);
+        cluster.elect(successor);
         cluster.pass("2s");
 
         assertThat(cluster.times()).first().isEqualTo("04:59:50");
+        assertThat(successor.jobs.count(JOB, ScheduledJobs.Event.MISSED))
+                .isEqualTo(cluster.record().totals().missed() + 2);
         assertThat(cluster.record().runs())
                 .filteredOn(run -> run.outcome() == RunRecord.Outcome.FAILED)
                 .hasSize(2)
@@ -96,19 +101,92 @@ class PassedTimeTests {
         assertThat(cluster.times()).startsWith("00:00:10", "00:00:20", "04:59:50");
     }
 
-    private void withdrawCallsBeforeLongOutage() {
+    @Test
+    void withdrawnCallsOfAFixedRateSurviveAnOutageWithinTheGracePeriod() {
+        SimulatedNode leader = cluster.node();
+        leader.asynchronous = true;
+        leader.adviceSkips = true;
+        queueCallsBeforePause(leader.fixedRate(Duration.ofSeconds(10), Duration.ofSeconds(9)), "25s");
+        handOver(leader);
+        cluster.pass("25s");
+
+        cluster.elect(cluster.node().fixedRate(Duration.ofSeconds(10), Duration.ofSeconds(9)));
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).startsWith("00:00:10", "00:00:20");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "8, 0", "9, 9", "12, 12", "30, 30"})
+    void theSuccessorRunsEachQueuedCall(int calls, long asReruns) {
+        cluster.gracePeriod = Duration.ofHours(1);
         SimulatedNode leader = nodeWithBusyExecutor();
         cluster.elect(leader);
-        cluster.pass("25s");
+        cluster.pass(Duration.ofSeconds(10L * calls));
+        handOver(leader);
+
+        cluster.elect(cluster.node().cron(EVERY_TEN_SECONDS));
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).hasSize(calls).doesNotHaveDuplicates().isSorted();
+        assertThat(cluster.record().totals().interrupted()).isEqualTo(asReruns);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15s, 75s, 9", "25s, 90s, 11", "1025s, 0s, 100"})
+    void theSuccessorRunsTheCallsThatWereQueuedAroundAPause(String before, String after, int calls) {
+        SimulatedNode leader = nodeWithBusyExecutor();
+        queueCallsBeforePause(leader, before);
+        cluster.pass(after);
+        handOver(leader);
+
+        cluster.elect(cluster.node().cron(EVERY_TEN_SECONDS));
+        cluster.pass("1s");
+
+        assertThat(cluster.times()).hasSize(calls).doesNotHaveDuplicates().isSorted();
+    }
+
+    @Test
+    void manyQueuedCallsSurviveTwoHandovers() {
+        SimulatedNode first = nodeWithBusyExecutor();
+        cluster.elect(first);
+        cluster.pass("300s");
+        handOver(first);
+        SimulatedNode second = nodeWithBusyExecutor();
+        cluster.elect(second);
+        cluster.pass("2s");
+        handOver(second);
+
+        cluster.elect(cluster.node().cron(EVERY_TEN_SECONDS));
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).hasSize(30).doesNotHaveDuplicates();
+    }
+
+    private void withdrawCallsBeforeLongOutage() {
+        SimulatedNode leader = nodeWithBusyExecutor();
+        queueCallsBeforePause(leader, "25s");
+        handOver(leader);
+        cluster.pass("5h");
+    }
+
+    private void queueCallsBeforePause(SimulatedNode leader, String duration) {
+        cluster.elect(leader);
+        cluster.pass(duration);
         leader.jobs.pause(JOB).join();
         cluster.pass("20s");
         leader.jobs.resume(JOB).join();
+    }
+
+    /** The leader ends as soon as nothing holds its handover back. */
+    private void handOver(SimulatedNode leader) {
         CompletableFuture<Void> drained = leader.drain();
-        cluster.pass("1s");
+        for (int tick = 0; tick < 5 && !drained.isDone(); tick++) {
+            cluster.pass("0.5s");
+        }
         assertThat(drained).isDone();
-        cluster.loseLeader();
+        cluster.crash(leader);
         cluster.started.clear();
-        cluster.pass("5h");
     }
 
     private SimulatedNode nodeWithBusyExecutor() {

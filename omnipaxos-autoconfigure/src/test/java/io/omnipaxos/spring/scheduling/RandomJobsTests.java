@@ -39,6 +39,11 @@ class RandomJobsTests {
         jobsKeepTheirPromisesUnderRandomFaults(760952464);
     }
 
+    @Test
+    void aSlowJobSkipsATimeThatPassesJustBeforeItsLateRun() {
+        jobsKeepTheirPromisesUnderRandomFaults(46805142);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 2, 3, 1058})
     void theSameSeedGivesTheSameTranscript(long seed) {

@@ -85,7 +85,7 @@ final class ActiveRun {
         overtaken = true;
     }
 
-    /** Whether later times of its schedule may have been recorded as skipped or missed. */
+    /** Whether its time cannot go back to the schedule, as when later times may have been recorded as skipped or missed. */
     boolean isOvertaken() {
         return overtaken;
     }

@@ -224,8 +224,9 @@ public final class JobMachine {
             step.emit(WakeAt.NOW);
         } else {
             timers.forEach(JobTimer::nothingClaimed);
-            // A claim that a pause has overtaken is no sign that the results cannot be written.
-            if (result != Input.Written.REFUSED || !(command instanceof JobCommand.Start)) {
+            // A pause can overtake a claim, and the record can drop a run. The other results can still be written.
+            if (result != Input.Written.REFUSED
+                    || !(command instanceof JobCommand.Start || command instanceof JobCommand.Finish)) {
                 runs.releaseUnwritten();
             }
             step.emit(WakeAt.NEXT_TICK);

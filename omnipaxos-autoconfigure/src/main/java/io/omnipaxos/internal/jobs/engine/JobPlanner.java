@@ -208,10 +208,13 @@ final class JobPlanner {
 
     private void advance(ScheduleRecord schedule, long nextTime, Adjustment adjustment) {
         PassedTimes passed = adjustment.passed();
-        if (passed != null && passed.reason().isMissed() && runs.expireWithdrawnCall()) {
+        long now = tenure.now();
+        if (passed != null
+                && passed.reason().isMissed()
+                && passed.first() < now - policy.gracePeriod()
+                && runs.expireWithdrawnCall(passed, schedule.cron())) {
             return;
         }
-        long now = tenure.now();
         JobCommand advance = new JobCommand.Advance(
                 writer.nextTurn(tenure.token()),
                 schedule.key(),

@@ -3,8 +3,10 @@ package io.omnipaxos.internal.jobs.engine;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.ScheduleRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class JobRuns {
 
     private static final int MAX_UNRECORDED = 10;
+
+    /** How many ranges of started times a schedule's record keeps. This is part of the replicated rules. */
+    private static final int MAX_STARTED_RANGES = 8;
 
     private final Step step;
     private final JobWriter writer;
@@ -98,22 +103,51 @@ final class JobRuns {
     void withdrawQueued(JobLeadership tenure) {
         for (ActiveRun run : active) {
             if (run.state() == RunState.QUEUED && !tenure.admits(run.token())) {
+                if (!run.isOvertaken() && !canReturnAll(run.claim().schedule())) {
+                    scheduledRuns(run.claim().schedule()).forEach(ActiveRun::overtake);
+                }
+                if (isRerunOfDroppedRun(run.claim())) {
+                    run.overtake();
+                }
                 step.change(run, Effect.Action.WITHDRAW_QUEUED);
             }
         }
     }
 
+    /** A returned rerun makes its previous attempt pending again, but the record keeps only the latest ones. */
+    private boolean isRerunOfDroppedRun(RunRecord.Claim claim) {
+        return claim.trigger() == RunRecord.Trigger.RERUN
+                && step.view().record().runs().stream()
+                        .map(RunRecord::claim)
+                        .noneMatch(other ->
+                                other.scheduledAt() == claim.scheduledAt() && other.attempt() == claim.attempt() - 1);
+    }
+
+    /** Each returned cron time splits a range of started times. The record merges surplus ranges, and so blocks the times between them. */
+    private boolean canReturnAll(String key) {
+        List<ActiveRun> queued =
+                scheduledRuns(key).filter(run -> run.state() == RunState.QUEUED).toList();
+        ScheduleRecord schedule = step.view().record().schedule(key);
+        return queued.stream().noneMatch(ActiveRun::isOvertaken)
+                && (schedule == null
+                        || !schedule.cron()
+                        || schedule.started().ranges().size() + queued.size() - 1 <= MAX_STARTED_RANGES);
+    }
+
     /** Times of a schedule are being recorded as skipped or missed. They follow those of its active runs. */
     void timesPassed(String schedule) {
-        active.stream()
+        scheduledRuns(schedule).forEach(ActiveRun::overtake);
+    }
+
+    private Stream<ActiveRun> scheduledRuns(String schedule) {
+        return active.stream()
                 .filter(run -> run.isRecorded()
                         && run.claim().isScheduled()
-                        && run.claim().schedule().equals(schedule))
-                .forEach(ActiveRun::overtake);
+                        && run.claim().schedule().equals(schedule));
     }
 
     /**
-     * The method was not called, so the time goes back to the schedule. If that would also bring back times that were passed over, it
+     * The method was not called, so the time goes back to the schedule. If the schedule cannot take it back, it
      * starts as a rerun instead, which is safe for any job.
      */
     void returned(ActiveRun run) {
@@ -129,16 +163,22 @@ final class JobRuns {
     }
 
     /**
-     * Called before times are recorded as missed. A withdrawn call is older than those, so only a job that repeats interrupted runs
-     * still starts it. Returns whether a command was written.
+     * Called before times are recorded as missed. An older call that was withdrawn expires with them, unless the job repeats
+     * interrupted runs. Returns whether a command was written.
      */
-    boolean expireWithdrawnCall() {
+    boolean expireWithdrawnCall(PassedTimes missed, boolean cron) {
         RunRecord call = step.view().record().pendingRerun();
-        if (rerunInterrupted || call == null || call.durationMillis() != 0) {
+        if (rerunInterrupted
+                || call == null
+                || call.durationMillis() != 0
+                || call.claim().scheduledAt() > missed.last()) {
             return false;
         }
         String error = "A handover withdrew this queued call, and no leader started it within the grace period";
-        writer.write(new JobCommand.Finish(call.id(), Outcome.FAILED, 0, error, false), List.of());
+        long time = call.claim().scheduledAt();
+        writer.write(
+                new JobCommand.Finish(call.id(), Outcome.FAILED, 0, error, false),
+                List.of(new Notice.TimesPassed(new PassedTimes(time, time, 1, missed.reason()), cron)));
         return true;
     }
 
