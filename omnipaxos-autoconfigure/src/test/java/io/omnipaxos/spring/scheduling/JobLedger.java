@@ -82,6 +82,9 @@ final class JobLedger {
     private final Map<String, Long> cursorMovedAt = new HashMap<>();
     private final Set<Long> hiddenTimes = new HashSet<>();
     private final Queue<Long> recentWrites = new ArrayDeque<>();
+    /** When times were last recorded as missed. */
+    long missedAt = LONG_AGO;
+
     private long adoptedAt = LONG_AGO;
     private long lastClaim = LONG_AGO;
     private long lastDeferral = LONG_AGO;
@@ -198,11 +201,17 @@ final class JobLedger {
             claimed.outcome = finish.outcome();
             claimed.finishedInTurn = !claimed.superseded
                     && node.lease(leadership(node)).holdsLease(finish.run().token());
-            claimed.withdrawn =
-                    claimed.call == null && finish.outcome() == Outcome.INTERRUPTED && finish.rerunInterrupted();
+            boolean expired = claimed.withdrawn && !reruns && finish.outcome() == Outcome.FAILED;
+            claimed.withdrawn = expired
+                    || (claimed.call == null && finish.outcome() == Outcome.INTERRUPTED && finish.rerunInterrupted());
             time.check(
                     finish.rerunInterrupted() == reruns || claimed.withdrawn, "a result with a wrong option", finish);
-            runs.finished(claimed, finish);
+            if (expired) {
+                time.check(
+                        time.now - claimed.at >= GRACE || hasClockJumped(), "a withdrawn call expires early", finish);
+            } else {
+                runs.finished(claimed, finish);
+            }
         } else if (command instanceof JobCommand.Pause pause) {
             pauses.set(pause.paused());
         }
@@ -400,7 +409,10 @@ final class JobLedger {
             }
         } else if (claim.trigger() == Trigger.RERUN) {
             time.check(
-                    (reruns || (claim.attempt() == 2 && ofTime.stream().anyMatch(other -> other.withdrawn)))
+                    (reruns
+                                    || ofTime.stream()
+                                            .anyMatch(other ->
+                                                    other.withdrawn && other.claim.attempt() == claim.attempt() - 1))
                             && ofTime.stream()
                                             .filter(other -> other.claim.trigger() == Trigger.RERUN
                                                     && other.claim.attempt() == claim.attempt())
@@ -623,6 +635,7 @@ final class JobLedger {
     private void passed(WorldNode node, PassedTimes times) {
         if (times.reason().isMissed()) {
             missed += times.count();
+            missedAt = time.now;
         } else {
             skipped += times.count();
         }
@@ -735,7 +748,13 @@ final class JobLedger {
                         && (delayed
                                 || runs.occupied.lastedSince(before)
                                 // A failed claim of another job reserves a thread until it is returned.
-                                || (node.refused.since(before) && competesForThreads()));
+                                || (competesForThreads()
+                                        && (node.refused.since(before) || world.outages.since(before - 4000)))
+                                // Such a first period can end before its new holder has had time to claim it.
+                                || (isKey()
+                                        && !cadence.isCron()
+                                        && claims.isEmpty()
+                                        && Math.abs(due + cadence.millis() - adoptedAt) < 20 + 2 * world.latency));
         };
     }
 
@@ -835,7 +854,7 @@ final class JobLedger {
         for (WorldNode node : world.nodes) {
             for (Outcome outcome : List.of(Outcome.SUCCEEDED, Outcome.FAILED, Outcome.TIMED_OUT)) {
                 long recorded = claims.stream()
-                        .filter(claimed -> claimed.node == node && claimed.outcome == outcome)
+                        .filter(claimed -> claimed.node == node && claimed.outcome == outcome && !claimed.withdrawn)
                         .count();
                 long others = runs.calls.stream()
                         .filter(call ->
@@ -855,8 +874,11 @@ final class JobLedger {
         long missedCount = world.everyNode.values().stream()
                 .mapToLong(node -> node.jobs.count(name, ScheduledJobs.Event.MISSED))
                 .sum();
+        long expired = claims.stream()
+                .filter(claimed -> claimed.withdrawn && claimed.outcome == Outcome.FAILED)
+                .count();
         time.check(
-                complete ? missedCount == missed : missedCount <= missed,
+                complete ? missedCount == missed + expired : missedCount <= missed + expired,
                 "a wrong count of missed times",
                 name,
                 missedCount,

@@ -295,6 +295,12 @@ final class ProgressChecks {
         if (!free.hasLasted(patience) || lastCall > time.now - patience) {
             return;
         }
+        // If each write takes longer than the interval, the times of a long gap expire before they can be claimed.
+        if (job.missedAt > time.now - patience
+                && !free.hasLasted(JobWorld.GRACE + patience)
+                && cadences.stream().anyMatch(cadence -> cadence.isCron() && cadence.millis() < world.latency)) {
+            return;
+        }
         time.check(!requested.hasLasted(patience), "a requested run does not start", job.name);
         if (job.pauses.since(time.now - patience)) {
             return;

@@ -7,6 +7,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,9 +40,18 @@ class RandomJobsTests {
         jobsKeepTheirPromisesUnderRandomFaults(760952464);
     }
 
-    @Test
-    void aSlowJobSkipsATimeThatPassesJustBeforeItsLateRun() {
-        jobsKeepTheirPromisesUnderRandomFaults(46805142);
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "46805142, a slow job skips a time that passes just before its late run",
+        "291772935, a claim that an outage has lost reserves the only thread",
+        "291775727, claims that an outage has lost reserve all threads",
+        "291773011, the first period of a key ends just after its adoption",
+        "291773781, a withdrawn call expires in an outage",
+        "291775824, the times of a gap expire faster than the log is written",
+        "291776506, a new node does not see a leadership that is shorter than a tick"
+    })
+    void jobsKeepTheirPromisesInRareSituations(long seed, String situation) {
+        jobsKeepTheirPromisesUnderRandomFaults(seed);
     }
 
     @ParameterizedTest

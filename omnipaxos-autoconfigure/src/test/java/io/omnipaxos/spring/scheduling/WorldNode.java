@@ -379,6 +379,9 @@ final class WorldNode implements JobThread, ServiceLog {
                     lease(entry.name()).learn(entry.leader().ballot());
                 } else if (entry.leader() != null) {
                     seenLed.add(entry.name());
+                } else if (world.time.now < bornAt + 3 * JobWorld.TICK) {
+                    // The first leader that it could have seen may have come and gone between two ticks.
+                    mayStartCold = true;
                 }
                 announce(entry.name());
             } else if (entry.node() == this) {
