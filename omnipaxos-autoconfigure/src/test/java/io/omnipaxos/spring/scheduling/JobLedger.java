@@ -245,7 +245,9 @@ final class JobLedger {
         int limit = world.faults.since(time.now - 10_000) ? 60 : 12;
         // A run can cause a skip or a sign of life each second. Those stay in the window after it has ended.
         long recentRuns = runs.calls.stream()
-                .filter(call -> call.isAtWork() || Math.abs(time.now - call.ended) < 5000)
+                .filter(call -> call.isAtWork()
+                        || Math.abs(time.now - call.ended) < 5000
+                        || (call.ended > time.now && time.now - call.lease.node.diedAt < 5000))
                 .count();
         time.check(
                 recentWrites.size() <= limit + 6 * recentRuns || command instanceof JobCommand.Remove,
@@ -552,8 +554,15 @@ final class JobLedger {
                         claim);
             }
         }
+        // A time of a gap can wait behind a long run. The times that passed meanwhile follow it.
+        boolean followsGap = claimed.sentAt - due <= GRACE
+                && claims.stream()
+                        .anyMatch(late -> late.claim.isScheduled()
+                                && late.sentAt >= due
+                                && world.faults.since(late.claim.scheduledAt()));
         time.check(
                 claimed.sentAt - due < cadence.millis() + world.reaction()
+                        || followsGap
                         || overlaps
                         || world.isSlow()
                         || hasWaitedSince(due - 2 * GRACE)
@@ -726,7 +735,9 @@ final class JobLedger {
                                 || world.jobs.size() > 1
                                 // To a follower, a leader that cannot write its adoption seems to lack the job.
                                 || world.everyNode.values().stream()
-                                        .anyMatch(other -> other != node && other.refused.lastedSince(due, 10_000))
+                                        .anyMatch(other -> other != node
+                                                && (other.refused.lastedSince(due, 10_000)
+                                                        || other.frozen.lastedSince(due, 10_000)))
                                 || !unled(due - 15_000, time.now - GRACE));
             case PREVIOUS_RUN ->
                 overlaps && cadence.isCron()

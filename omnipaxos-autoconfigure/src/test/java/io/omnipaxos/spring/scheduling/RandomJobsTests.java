@@ -43,6 +43,9 @@ class RandomJobsTests {
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "46805142, a slow job skips a time that passes just before its late run",
+        "231349681, the backlog of a gap waits behind a long run",
+        "231349854, a frozen leader seems to lack the job",
+        "231350912, a node crashes while its runs send signs of life",
         "291772935, a claim that an outage has lost reserves the only thread",
         "291775727, claims that an outage has lost reserve all threads",
         "291773011, the first period of a key ends just after its adoption",

@@ -89,6 +89,7 @@ final class WorldNode implements JobThread, ServiceLog {
     long stoppedRunAt = JobWorld.LONG_AGO;
     boolean leaving;
     boolean dead;
+    long diedAt = JobWorld.LONG_AGO;
 
     /** Whether it may be the first leader that it has seen. */
     boolean mayStartCold = true;
@@ -318,6 +319,7 @@ final class WorldNode implements JobThread, ServiceLog {
 
     void kill() {
         dead = true;
+        diedAt = world.time.now;
 
         silence.begin();
         world.nodes.remove(this);
