@@ -765,7 +765,7 @@ final class JobLedger {
                                 || (isKey()
                                         && !cadence.isCron()
                                         && claims.isEmpty()
-                                        && Math.abs(due + cadence.millis() - adoptedAt) < 20 + 2 * world.latency));
+                                        && Math.abs(due + cadence.millis() - adoptedAt) < world.reaction()));
         };
     }
 

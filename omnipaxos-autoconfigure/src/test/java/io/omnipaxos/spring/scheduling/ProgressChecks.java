@@ -123,6 +123,18 @@ final class ProgressChecks {
                 : null;
     }
 
+    /** Threads go to the oldest time, and on a slow log another job needs long for the times that were due before the given one. */
+    private boolean waitsBehindBacklog(long since) {
+        return world.isSlow()
+                && job.competesForThreads()
+                && world.jobs.values().stream()
+                        .filter(other -> other != job)
+                        .flatMap(other -> other.runs.calls.stream())
+                        .anyMatch(call -> call.began > since
+                                && call.claimed != null
+                                && call.claimed.claim.scheduledAt() < since - JobWorld.GRACE);
+    }
+
     private boolean isHeldBack(WorldNode node) {
         List<RunChecks.Call> atWork = job.runs.atWork();
         return atWork.stream().anyMatch(call -> !call.isAbandoned())
@@ -312,7 +324,8 @@ final class ProgressChecks {
                     cadence.kind() == Cadence.Kind.INSTANT
                             || !free.hasLasted(limit)
                             || job.pauses.since(time.now - limit)
-                            || lastCall > time.now - limit,
+                            || lastCall > time.now - limit
+                            || waitsBehindBacklog(time.now - limit),
                     "the job stands still",
                     job.name);
         }
