@@ -304,7 +304,7 @@ final class ProgressChecks {
     private void checkProgress(JobRecord record, List<Cadence> cadences, long due) {
         long lastCall = job.runs.calls.isEmpty() ? LONG_AGO : job.runs.calls.get(job.runs.calls.size() - 1).began;
         long patience = world.reaction() + (world.isSlow() ? 8 * world.latency + 2000 : 0);
-        if (!free.hasLasted(patience) || lastCall > time.now - patience) {
+        if (!free.hasLasted(patience) || lastCall > time.now - patience || waitsBehindBacklog(time.now - patience)) {
             return;
         }
         // If each write takes longer than the interval, the times of a long gap expire before they can be claimed.
@@ -324,8 +324,7 @@ final class ProgressChecks {
                     cadence.kind() == Cadence.Kind.INSTANT
                             || !free.hasLasted(limit)
                             || job.pauses.since(time.now - limit)
-                            || lastCall > time.now - limit
-                            || waitsBehindBacklog(time.now - limit),
+                            || lastCall > time.now - limit,
                     "the job stands still",
                     job.name);
         }

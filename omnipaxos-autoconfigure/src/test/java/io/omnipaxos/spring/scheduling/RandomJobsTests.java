@@ -43,6 +43,7 @@ class RandomJobsTests {
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "46805142, a slow job skips a time that passes just before its late run",
+        "63168376, a deferred time waits behind the older backlog of another job",
         "84479543, the first period of a key ends within a tick of its adoption",
         "169336081, the older backlog of another job has the only thread",
         "231349681, the backlog of a gap waits behind a long run",
