@@ -113,7 +113,7 @@ class OverviewTests {
         Stream<JobCondition> keys = statuses.values().stream()
                 .filter(job -> KeyNames.isKey(job.name()))
                 .map(key -> JobCondition.of(key, records.get(key.name()), other -> false, NOW.toEpochMilli()));
-        return new KeyScan(keys, key -> false, key -> null)
+        return new KeyScan(keys, key -> false, key -> null, key -> null)
                 .sum("export", true, false, statuses.get("export").problem(), NOW);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.omnipaxos.internal.jobs.keys.CauseSignature;
+import io.omnipaxos.internal.overview.JobScan;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Started;
@@ -16,6 +17,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -40,6 +43,20 @@ class FailedKeysTests {
                 .hasSize(2)
                 .anyMatch(line -> line.contains("export/t59") && line.contains("no bucket"));
         assertThat(output).contains("java.lang.IllegalStateException: no bucket" + System.lineSeparator() + "\tat ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 150})
+    void theProblemOfTheJobQuotesTheMostFrequentCause(int count) {
+        keys.put(JobKey.cron("earliest", "3 * * * * *", "UTC"));
+        Node node = failing(count, key -> key.equals("earliest") ? "no bucket" : "no route");
+        keys.pass("30s");
+
+        assertThat(new JobScan(node.jobs).describeProblems())
+                .singleElement()
+                .asString()
+                .startsWith("export/t")
+                .contains("no route");
     }
 
     @Test

@@ -159,6 +159,7 @@ public final class KeyReport {
         return new KeyScan(
                 unsortedKeys().map(key -> condition(key, true)).filter(Objects::nonNull),
                 key -> group != null && group.isHeldHere(key),
-                key -> condition(key, false));
+                key -> condition(key, false),
+                this::failed);
     }
 }

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.jobs.report;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.spring.scheduling.FailureCause;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.JobStatus;
@@ -16,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -28,6 +30,9 @@ public final class KeyScan {
                     (Worst worst) -> urgency(worst.problem().reason()))
             .thenComparing(worst -> worst.problem().since())
             .thenComparing(Worst::key);
+
+    /** Bounds the errors that a scan reads to find the most frequent cause. */
+    private static final int SAMPLED_FAILURES = 100;
 
     private final List<JobRow> rows = new ArrayList<>();
     private final Map<JobState, Worst> worst = new EnumMap<>(JobState.class);
@@ -47,7 +52,7 @@ public final class KeyScan {
     private int failing;
     private int paused;
 
-    /** The key with the most urgent problem among those in one state, and how many they are. */
+    /** The key with the most urgent problem among those in one state, and how many they are. A failed key has the most frequent cause. */
     public record Worst(String key, JobProblem problem, int count) {}
 
     /**
@@ -67,17 +72,38 @@ public final class KeyScan {
      * @param keys may lack the errors of their runs, which are slow to read
      * @param isHeldHere whether this node leads a key
      * @param details reads one key with its errors
+     * @param failure reads the failure of one key
      */
     public KeyScan(
-            Stream<JobCondition> keys, Predicate<String> isHeldHere, Function<String, @Nullable JobCondition> details) {
+            Stream<JobCondition> keys,
+            Predicate<String> isHeldHere,
+            Function<String, @Nullable JobCondition> details,
+            Function<String, @Nullable FailedKey> failure) {
         keys.forEach(key -> add(key, isHeldHere));
         worst.computeIfPresent(JobState.FAILED, (state, failed) -> {
-            JobCondition key = details.apply(failed.key());
+            String typical = typicalKey(failed.key(), failure);
+            JobCondition key = details.apply(typical);
             JobProblem problem = key == null ? null : key.problem();
-            return problem != null && problem.reason() == failed.problem().reason()
-                    ? new Worst(failed.key(), problem, failed.count())
+            return problem != null && JobState.of(problem.reason()) == state
+                    ? new Worst(typical, problem, failed.count())
                     : failed;
         });
+    }
+
+    /** Returns a key with the most frequent cause in a repeatable sample of the failed keys, preferably the oldest failure. */
+    private String typicalKey(String oldest, Function<String, @Nullable FailedKey> failure) {
+        List<JobRow> failed = new ArrayList<>(rows);
+        failed.removeIf(row -> !row.isIn(JobState.FAILED));
+        Collections.shuffle(failed, new Random(0));
+        List<FailureCause> causes = CauseScan.of(failed.stream()
+                .limit(SAMPLED_FAILURES)
+                .map(row -> failure.apply(Objects.requireNonNull(KeyNames.keyOf(row.name()))))
+                .filter(Objects::nonNull));
+        FailedKey first = failure.apply(oldest);
+        return causes.isEmpty()
+                        || (first != null && first.hasCause(causes.get(0).id()))
+                ? oldest
+                : causes.get(0).keys().get(0);
     }
 
     private void add(JobCondition key, Predicate<String> isHeldHere) {
