@@ -11,9 +11,14 @@ const TONES = { DONE: 'good', CONTINUES: 'warn' };
 
 let noticeTimer = null;
 
-function notify(tone, text) {
+function notify(button, tone, text) {
   clearTimeout(noticeTimer);
-  const dismiss = () => update(byId('outcome'));
+  const dismiss = () => {
+    if (byId('outcome').contains(document.activeElement)) {
+      button.focus();
+    }
+    update(byId('outcome'));
+  };
   update(byId('outcome'), h(`div.notice.${tone}`, h('p', text), h('button', { type: 'button', onclick: dismiss }, 'Dismiss')));
   if (tone === 'good') {
     noticeTimer = setTimeout(dismiss, NOTICE_MILLIS);
@@ -44,16 +49,16 @@ function explain(failure, { endpoint }) {
     : unknown;
 }
 
-async function perform(action, { cluster, onChange }) {
+async function perform(button, action, { cluster, onChange }) {
   if (action.question && !await confirm(action)) {
     return;
   }
-  notify('busy', 'Sending the request …');
+  notify(button, 'busy', 'Sending the request …');
   try {
     const { outcome, message } = await post(action.fields, cluster.actionRoute, RETRIES_PER_NODE * (cluster.responders.length - 1));
-    notify(TONES[outcome] ?? 'bad', outcome === 'DONE' ? action.done ?? `${capitalized(message)}.` : `${inWords(outcome)}: ${cluster.withNames(message)}`);
+    notify(button, TONES[outcome] ?? 'bad', outcome === 'DONE' ? action.done ?? `${capitalized(message)}.` : `${inWords(outcome)}: ${cluster.withNames(message)}`);
   } catch (failure) {
-    notify('bad', explain(failure, cluster.actionRoute));
+    notify(button, 'bad', explain(failure, cluster.actionRoute));
   }
   onChange();
 }
@@ -71,7 +76,7 @@ export function actionButton(action, context, className = null) {
     class: className,
     'aria-label': `${action.label}: ${action.target}`,
     disabled: context.isStale,
-    onclick: () => perform(action, context),
+    onclick: event => perform(event.currentTarget, action, context),
   }, action.label);
 }
 

@@ -44,7 +44,13 @@ export function update(parent, ...children) {
     const old = reusable.get(identity(fresh))?.shift();
     return old ? adopt(old, fresh) : fresh;
   });
-  [...reusable.values()].flat().forEach(node => node.remove());
+  for (const node of [...reusable.values()].flat()) {
+    if (node.contains(document.activeElement)) {
+      // The keyboard continues from the nearest part that stays.
+      Object.assign(parent.closest('tr, section') ?? byId('view'), { tabIndex: -1 }).focus({ preventScroll: true });
+    }
+    node.remove();
+  }
   arrange(parent, wanted);
 }
 
@@ -82,8 +88,8 @@ function adopt(old, fresh) {
     replaceText(old, fresh.data);
     return old;
   }
-  // The user decides whether details are open.
-  for (const name of new Set([...old.getAttributeNames(), ...fresh.getAttributeNames()].filter(each => each !== 'open'))) {
+  // The user decides whether details are open, and an element that took over the focus must keep it.
+  for (const name of new Set([...old.getAttributeNames(), ...fresh.getAttributeNames()].filter(each => each !== 'open' && each !== 'tabindex'))) {
     const value = fresh.getAttribute(name);
     if (value === null) {
       old.removeAttribute(name);

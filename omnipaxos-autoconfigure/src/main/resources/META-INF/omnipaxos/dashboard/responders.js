@@ -14,8 +14,8 @@ const overviews = new Map();
 const unrecordedJobs = new Map();
 /** The names of present and former members. */
 const names = new Map();
-/** A node keeps its colour when others leave, and when a restart in database mode gives it another pid. */
-const colouredNames = new Set();
+/** A node keeps its colour when others leave, when its name becomes known, and when a restart in database mode gives it another pid. */
+const colouredNodes = new Set();
 let followedPid = null;
 let actionRoute = { at: -Infinity };
 
@@ -73,8 +73,9 @@ function clusterOf(overview) {
   [...recent.values()].flatMap(localProblems)
     .forEach(problem => problems.has(identityOf(problem)) || problems.set(identityOf(problem), problem));
   const members = overview.members.toSorted((one, other) => one.name.localeCompare(other.name, [], { numeric: true }) || one.pid - other.pid);
-  members.forEach(member => colouredNames.add(member.name));
   const isEmbedded = overview.mode === 'EMBEDDED';
+  const colourKey = ({ pid, name }) => (isEmbedded ? pid : names.get(pid) ?? name);
+  members.forEach(member => colouredNodes.add(colourKey(member)));
   const hasRoute = Boolean(actionRoute.direct || actionRoute.endpoint);
   return {
     ...overview,
@@ -89,7 +90,7 @@ function clusterOf(overview) {
     responders: [...recent.keys()],
     nameOf: pid => names.get(pid) ?? (isEmbedded ? `node ${pid}` : 'a former node'),
     withNames: text => text.replace(/\b[Nn]ode (\d+)\b(?: \(([^()]+)\))?/g, (whole, pid, label) => withName(whole, names.get(Number(pid)), label)),
-    colourOf: ({ pid, name }) => colourOf(names.get(pid) ?? name, [...colouredNames]),
+    colourOf: node => colourOf(colourKey(node), [...colouredNodes]),
   };
 }
 

@@ -221,6 +221,46 @@ class LiveViewPageTests {
     }
 
     @Test
+    void theFocusStaysNearbyWhenAnActionRemovesItsButton() throws Exception {
+        visit("#locks");
+        view.focus("#locks button");
+        view.press("Enter");
+        view.click("dialog", "Release");
+        view.awaitText("#outcome", "Continues");
+
+        change("/locks", page -> page.putArray("locks"));
+
+        view.eventually(() -> assertThat(view.count("#locks button")).isZero());
+        assertThat(view.count("#view .panel:focus-within")).isOne();
+    }
+
+    @Test
+    void dismissingAnOutcomeReturnsTheFocusToItsButton() throws Exception {
+        visit("#locks");
+        view.focus("#locks button");
+        view.press("Enter");
+        view.click("dialog", "Release");
+        view.awaitText("#outcome", "Continues");
+
+        view.focus("#outcome button");
+        view.press("Enter");
+
+        assertThat(view.text("#locks :focus")).isEqualTo("Release");
+    }
+
+    @Test
+    void aNodeKeepsItsColourWhenItsNameBecomesKnown() throws Exception {
+        change("/overview/members/2", member -> member.put("name", "node 3"));
+        visit("#nodes");
+        view.awaitText("#nodes .colour-2", "node 3");
+
+        change("/overview/members/2", member -> member.put("name", "app-3"));
+
+        view.awaitText("#nodes", "app-3");
+        assertThat(view.text("#nodes .colour-2")).isEqualTo("app-3");
+    }
+
+    @Test
     void aRefreshKeepsTypedTextTheFocusAndTheSelection() throws Exception {
         visit("");
         view.focus("input[name=filter]");
