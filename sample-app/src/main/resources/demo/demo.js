@@ -1,12 +1,13 @@
 import { linksOf, quorumWarning, showCluster } from './dashboard/cluster.js';
 import { colourOf } from './dashboard/lanes.js';
-import { ballot, element, millis, setText, span, time } from './dashboard/text.js';
+import { ballot, count, element, millis, setText, span, time } from './dashboard/text.js';
 import { listen } from './events.js';
-import { addRuns, showMoves, showRuns } from './runs.js';
+import { addRuns, showCallbacks, showMoves, showRuns } from './runs.js';
 
 const MOST_SETTLEMENTS = 8;
 /** The job that has no name, and so runs on the cluster leader. */
 const LEADER_JOB = 'settlements';
+const LEADER_TASK = 'relay';
 
 const byId = id => document.getElementById(id);
 
@@ -16,7 +17,7 @@ const shown = duration => span(millis(duration));
 /** Maps each job to the pid of its holder. Nodes respond at different instants, so the higher token decides between two claims. */
 function holdersOf(nodes) {
   const claims = nodes.filter(node => node.status).flatMap(({ pid, status }) =>
-    [...status.coordination?.names ?? [], { ...status, name: LEADER_JOB }]
+    [...status.coordination?.names ?? [], { ...status, name: LEADER_JOB }, { ...status, name: LEADER_TASK }]
       .filter(each => each.isLeader)
       .map(({ name, fencingToken }) => ({ name, fencingToken, pid })));
   return new Map(claims.sort((one, other) => one.fencingToken - other.fencingToken).map(claim => [claim.name, claim.pid]));
@@ -43,7 +44,7 @@ function cardOf(pid, container, template) {
     card.id = id;
     card.setAttribute('aria-label', `Node ${pid}`);
     card.querySelector('[data-name]').textContent = `Node ${pid}`;
-    card.querySelectorAll('button').forEach(button => button.addEventListener('click', () => act(pid, button.dataset.action)));
+    card.querySelectorAll('button').forEach(button => button.addEventListener('click', () => act('POST', `demo/nodes/${pid}/${button.dataset.action}`)));
     byId(container).append(card);
   }
   return byId(id);
@@ -151,14 +152,26 @@ function showLinks(nodes, holders) {
   showCluster(byId('cluster'), marks, linksOf(nodes.filter(node => node.status).map(node => node.status)));
 }
 
-/** Any node serves the live view, so the link leads to one that responds. */
+/** The demo forwards the requests of the live view to any node that responds. */
 function showLiveView(nodes) {
-  const node = nodes.find(each => each.state === 'RUNNING' && each.status);
-  if (node) {
-    byId('live-view').href = `${node.url}/omnipaxos-dashboard/`;
+  if (nodes.some(node => node.status)) {
+    byId('live-view').href = 'omnipaxos-dashboard/';
   } else {
     byId('live-view').removeAttribute('href');
   }
+}
+
+function showOutage({ active, failed }) {
+  const failures = `${count(failed, 'export')} failed.`;
+  setText(byId('exports'), active ? `The storage in Asia is down: ${failures}`
+    : failed > 0 ? `The storage works, but ${failures}`
+    : 'A keyed job exports each tenant on its own schedule. All exports are OK.');
+  byId('exports').classList.toggle('problem', active || failed > 0);
+  byId('rerun').hidden = failed === 0;
+  setText(byId('rerun'), active ? 'See the cause in the live view' : 'Rerun all in the live view');
+  setText(byId('outage'), active ? 'Repair the storage' : 'Make some tenants fail');
+  byId('outage').disabled = false;
+  byId('outage').onclick = () => act(active ? 'DELETE' : 'PUT', 'outage');
 }
 
 function showProblem(text) {
@@ -166,7 +179,7 @@ function showProblem(text) {
   setText(byId('problem'), text ?? '');
 }
 
-function show({ nodes, canPause, settlements, runs, now }) {
+function show({ nodes, canPause, settlements, outage, runs, now }) {
   const pids = nodes.map(node => node.pid);
   const holders = holdersOf(nodes);
   nodes.forEach(node => showNode(node, pids, holders, canPause));
@@ -177,16 +190,20 @@ function show({ nodes, canPause, settlements, runs, now }) {
   if (runs.length > 0 || nodes.every(node => node.state !== 'RUNNING')) {
     addRuns(runs);
     showRuns(byId('timeline'), pids, now);
+    showCallbacks(byId('callbacks'), pids);
     showMoves(byId('moves'));
   }
   showSettlements(settlements);
+  if (outage) {
+    showOutage(outage);
+  }
   showLinks(nodes, holders);
 }
 
-async function act(pid, action) {
+async function act(method, path) {
   try {
-    const response = await fetch(`demo/nodes/${pid}/${action}`, { method: 'POST' });
-    showProblem(response.ok ? null : (await response.json()).detail ?? `The request to ${action} node ${pid} was rejected.`);
+    const response = await fetch(path, { method });
+    showProblem(response.ok ? null : (await response.json()).detail ?? 'The request was rejected.');
   } catch (unreachable) {
     showSilence();
   }

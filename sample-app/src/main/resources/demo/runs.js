@@ -1,11 +1,14 @@
+import { h, update } from './dashboard/dom.js';
 import { colourOf, drawLane, drawScale, seriesOf } from './dashboard/lanes.js';
 import { element, setText, span, time } from './dashboard/text.js';
 
 const RANGE_MILLIS = 60_000;
-/** Jobs run every second, so at least one run is missing after this time. */
-const OUTAGE_MILLIS = 2000;
+/** A run that is this late counts as an outage. */
+const LATE_MILLIS = 1000;
 const KEPT_RUNS = 90;
 const SHOWN_MOVES = 9;
+const SHOWN_CALLBACKS = 5;
+const CALLBACKS = ['elected', 'revoked'];
 
 /** The recent runs of each job, oldest first. */
 const history = new Map();
@@ -19,19 +22,19 @@ export function addRuns(runs) {
   }
 }
 
-function gapsOf(series, now) {
+function gapsOf(series, now, longestPause) {
   return series
     .map((before, index) => ({ before, after: series[index + 1], from: before.until, until: series[index + 1]?.from ?? now }))
-    .filter(gap => gap.after || gap.until - gap.from > OUTAGE_MILLIS);
+    .filter(gap => gap.after || gap.until - gap.from > longestPause);
 }
 
-function showLane(lane, runs, pids, now) {
+function showLane(lane, runs, longestPause, pids, now) {
   const ticks = runs.map(run => ({ ...run, name: `Node ${run.pid}`, colour: colourOf(run.pid, pids) }));
-  const series = seriesOf(ticks, OUTAGE_MILLIS);
-  const gaps = gapsOf(series, now).map(({ after, from, until }) => ({
+  const series = seriesOf(ticks, longestPause);
+  const gaps = gapsOf(series, now, longestPause).map(({ after, from, until }) => ({
     from,
     until,
-    kind: `${until - from > OUTAGE_MILLIS ? 'outage' : ''} ${after ? '' : 'open'}`,
+    kind: `${until - from > longestPause ? 'outage' : ''} ${after ? '' : 'open'}`,
     label: span(until - from),
     title: `No run for ${span(until - from)}`,
   }));
@@ -43,15 +46,23 @@ function showLane(lane, runs, pids, now) {
 /** Draws a lane for each job. */
 export function showRuns(root, pids, now) {
   for (const row of root.querySelectorAll('[data-job]')) {
-    showLane(row.querySelector('.lane'), history.get(row.dataset.job) ?? [], pids, now);
+    showLane(row.querySelector('.lane'), history.get(row.dataset.job) ?? [], Number(row.dataset.period) + LATE_MILLIS, pids, now);
   }
   root.querySelector('.scale').replaceChildren(...drawScale(now - RANGE_MILLIS, now));
+}
+
+/** Lists the latest calls of the callbacks, oldest first. */
+export function showCallbacks(list, pids) {
+  const calls = CALLBACKS.flatMap(callback => history.get(callback) ?? []).sort((one, other) => one.at - other.at);
+  update(list, calls.slice(-SHOWN_CALLBACKS).map(({ job, pid, token, at }) =>
+    h(`li.${job}.${colourOf(pid, pids)}`, h('b', `Node ${pid} ${job}`), h('span', `${time(at)}, token ${token}`))));
 }
 
 /** Lists the changes of holder, newest first. */
 export function showMoves(list) {
   const moves = [...history]
-    .flatMap(([job, runs]) => gapsOf(seriesOf(runs, OUTAGE_MILLIS), 0).map(gap => ({ job, ...gap })))
+    .filter(([job]) => !CALLBACKS.includes(job))
+    .flatMap(([job, runs]) => gapsOf(seriesOf(runs), 0, Infinity).map(gap => ({ job, ...gap })))
     .filter(({ before, after }) => before.token !== after.token)
     .sort((one, other) => other.until - one.until)
     .slice(0, SHOWN_MOVES);

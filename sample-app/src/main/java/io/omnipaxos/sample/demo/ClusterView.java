@@ -10,11 +10,17 @@ import tools.jackson.databind.JsonNode;
  *
  * @param canPause whether this system can pause a process
  * @param settlements the answer of a node to {@code GET /settlements}, null if none has answered
+ * @param outage the response of a node to {@code GET /outage}, null if none has responded
  * @param runs the recent runs of all jobs, merged from the nodes that responded
  * @param now epoch milliseconds before the nodes were queried
  */
 record ClusterView(
-        boolean canPause, List<NodeView> nodes, @Nullable JsonNode settlements, List<JsonNode> runs, long now) {
+        boolean canPause,
+        List<NodeView> nodes,
+        @Nullable JsonNode settlements,
+        @Nullable JsonNode outage,
+        List<JsonNode> runs,
+        long now) {
 
     /**
      * One node.

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -45,11 +46,13 @@ class DemoController {
                 nodes.stream().map(node -> ask(node, "/settlements?limit=20")).toList();
         List<CompletableFuture<@Nullable JsonNode>> runs =
                 nodes.stream().map(node -> ask(node, "/runs")).toList();
+        List<CompletableFuture<@Nullable JsonNode>> outages =
+                nodes.stream().map(node -> ask(node, "/outage")).toList();
         List<NodeView> views = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
             views.add(NodeView.of(nodes.get(i), asked.get(i).join()));
         }
-        return new ClusterView(canPause, views, newest(settled), union(runs), now);
+        return new ClusterView(canPause, views, newest(settled), first(outages), union(runs), now);
     }
 
     /** The same as the only event of an answer, after which the page asks again. */
@@ -89,6 +92,13 @@ class DemoController {
         return node.state() == NodeProcess.State.RUNNING
                 ? client.get(node.url(), path).<@Nullable JsonNode>handle((answer, failure) -> answer)
                 : CompletableFuture.completedFuture(null);
+    }
+
+    private static @Nullable JsonNode first(List<CompletableFuture<@Nullable JsonNode>> responses) {
+        return responses.stream()
+                .flatMap(response -> Stream.ofNullable(response.join()))
+                .findFirst()
+                .orElse(null);
     }
 
     private static List<JsonNode> union(List<CompletableFuture<@Nullable JsonNode>> responses) {

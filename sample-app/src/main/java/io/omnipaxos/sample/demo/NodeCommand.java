@@ -37,6 +37,7 @@ final class NodeCommand {
         line.addAll(application(System.getProperty("java.class.path")));
         line.add("--server.port=" + port(pid));
         line.add("--omnipaxos.pid=" + pid);
+        line.add("--omnipaxos.node-name=Node " + pid);
         for (long peer = 1; peer <= ports.size(); peer++) {
             if (peer != pid) {
                 line.add("--omnipaxos.peers." + peer + "=" + url(peer));
@@ -49,6 +50,8 @@ final class NodeCommand {
         line.add("--management.endpoint.omnipaxos.access=unrestricted");
         line.add("--sample.named-jobs=true");
         line.add("--sample.tenants=true");
+        // The shortest period whose runs are recorded, and so appear in the live view of every node.
+        line.add("--sample.settlement.interval=10s");
         // One thread per job, so that a job that waits for a write does not delay the others.
         line.add("--spring.task.scheduling.pool.size=4");
         line.add("--sample.parent-process=" + ProcessHandle.current().pid());

@@ -5,8 +5,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** Three jobs with separate leaderships, which the cluster spreads over its nodes. The demo's page shows these methods. */
-@Component
+/**
+ * Three jobs with separate leaderships, which the cluster spreads over its nodes. The demo's page shows these methods. The live view shows
+ * the last ten runs, which at this schedule cover nearly the same minute as that page.
+ */
+@Component("jobs")
 @ConditionalOnBooleanProperty("sample.named-jobs")
 class NamedJobs {
 
@@ -17,19 +20,19 @@ class NamedJobs {
     }
 
     @LeaderOnly(name = "invoices")
-    @Scheduled(fixedDelay = 1000)
+    @Scheduled(cron = "*/5 * * * * *")
     void sendInvoices() {
         runs.record("invoices");
     }
 
     @LeaderOnly(name = "reports")
-    @Scheduled(fixedDelay = 1000)
+    @Scheduled(cron = "*/5 * * * * *")
     void buildReports() {
         runs.record("reports");
     }
 
     @LeaderOnly(name = "reminders")
-    @Scheduled(fixedDelay = 1000)
+    @Scheduled(cron = "*/5 * * * * *")
     void sendReminders() {
         runs.record("reminders");
     }

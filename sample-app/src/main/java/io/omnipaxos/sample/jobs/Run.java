@@ -1,7 +1,7 @@
 package io.omnipaxos.sample.jobs;
 
 /**
- * One run of a job whose fenced write the cluster accepted.
+ * One run of a job whose fenced write the cluster accepted, or one call of a callback.
  *
  * @param at epoch milliseconds, read before the write, and so before any later token was granted
  */

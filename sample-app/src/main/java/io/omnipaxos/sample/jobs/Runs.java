@@ -1,6 +1,7 @@
 package io.omnipaxos.sample.jobs;
 
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.sample.settlement.Settlement;
@@ -30,7 +31,7 @@ class Runs {
 
     private static final Logger LOG = LoggerFactory.getLogger(Runs.class);
 
-    /** Runs per job: one per second, for somewhat longer than the timeline shows. */
+    /** Runs per job: at one per second, enough for somewhat longer than the timeline shows. */
     private static final int KEPT = 90;
 
     private static final Comparator<Run> ORDER =
@@ -61,6 +62,11 @@ class Runs {
         } catch (AppendException failure) {
             LOG.warn("A run of '{}' with token {} was not confirmed: {}", job, run.token(), failure.getMessage());
         }
+    }
+
+    /** Notes a callback on this node only, because a node that has lost the leadership may have no quorum to write to. */
+    void note(String callback, Tenure tenure) {
+        add(new Run(callback, pid, tenure.fencingToken(), System.currentTimeMillis()));
     }
 
     @GetMapping("/runs")

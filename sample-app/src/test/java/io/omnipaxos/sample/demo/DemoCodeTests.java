@@ -24,7 +24,7 @@ class DemoCodeTests {
         assertThat(snippets()).isNotEmpty().allSatisfy(snippet -> {
             String shown = HtmlUtils.htmlUnescape(snippet.group(2).replaceAll("<.+?>", ""));
             assertThat(Files.readString(SOURCES.resolve(snippet.group(1))))
-                    .containsIgnoringWhitespaces(shown.replace("… }", ""));
+                    .containsIgnoringWhitespaces(shown.split("… }", 0));
         });
     }
 
@@ -39,7 +39,9 @@ class DemoCodeTests {
             }
         }
 
-        assertThat(snippets()).hasSize(Math.toIntExact(scheduled));
+        assertThat(snippets())
+                .filteredOn(snippet -> snippet.group(2).contains("@Scheduled"))
+                .hasSize(Math.toIntExact(scheduled));
     }
 
     private static List<MatchResult> snippets() throws IOException {

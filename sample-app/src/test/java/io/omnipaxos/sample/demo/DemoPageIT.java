@@ -20,15 +20,19 @@ class DemoPageIT {
     private static final String LEADER = "document.querySelector('.node.leader [data-name]')?.textContent ?? ''";
     private static final String NAMES_PER_NODE = """
             [...document.querySelectorAll('.held')]
-                .map(list => [...list.children].filter(job => job.textContent !== 'settlements').length).join()
+                .map(list => [...list.children].filter(job => !['relay', 'settlements'].includes(job.textContent)).length).join()
             """;
     private static final String SHOWN_JOBS = """
-            [...document.querySelectorAll('[data-job]')].map(row => `${/void (\\w+)/.exec(row.textContent)[1]} ${row.dataset.job}`).join()
+            [...document.querySelectorAll('[data-job]:not([data-job=relay])')].map(row => `${/void (\\w+)/.exec(row.textContent)[1]} ${row.dataset.job}`).join()
             """;
     /** Counts the jobs whose latest run on the timeline has the colour of the node that holds them. */
     private static final String JOBS_ON_HOLDERS = """
             [...document.querySelectorAll('.held li')].filter(job => job.closest('.node').classList
                 .contains(document.querySelector(`[data-job=${job.textContent}] i:last-child`)?.className)).length
+            """;
+
+    private static final String COLOURS = """
+            [...document.querySelectorAll('%s')].map(node => node.textContent + getComputedStyle(node).getPropertyValue('--colour')).join()
             """;
 
     @RegisterExtension
@@ -52,7 +56,7 @@ class DemoPageIT {
                                     browser.evaluate(SHOWN_JOBS).split(",", -1)));
             await("runs of all jobs on their holders")
                     .atMost(PATIENCE)
-                    .until(() -> browser.evaluate(JOBS_ON_HOLDERS).equals("4"));
+                    .until(() -> browser.evaluate(JOBS_ON_HOLDERS).equals("5"));
             String killed = awaitLeader(browser, "");
 
             browser.evaluate(
@@ -64,16 +68,53 @@ class DemoPageIT {
                             .contains("one more failure"));
             await("runs of all jobs on the survivors")
                     .atMost(PATIENCE)
-                    .until(() -> browser.evaluate(JOBS_ON_HOLDERS).equals("4"));
-            awaitLeader(browser, killed);
+                    .until(() -> browser.evaluate(JOBS_ON_HOLDERS).equals("5"));
+            String successor = awaitLeader(browser, killed);
+            await("the callback")
+                    .atMost(PATIENCE)
+                    .until(() -> browser.evaluate("document.getElementById('callbacks').textContent")
+                            .contains(successor + " elected"));
             assertThat(browser.evaluate("document.querySelector('.node.ended [data-name]').textContent"))
                     .isEqualTo(killed);
             assertThat(browser.evaluate("document.getElementById('last').textContent"))
                     .endsWith(", none missing");
             assertThat(browser.errors()).isEmpty();
 
+            String colours = browser.evaluate(COLOURS.formatted(".node [data-name]"));
+            LiveView view = LiveView.open(browser, browser.evaluate("document.getElementById('live-view').href"));
+            view.eventually(
+                    () -> assertThat(view.attribute(LiveView.row("settlementJob.settle") + " .lane", "aria-label"))
+                            .contains(killed + ", token", successor + ", token"));
+            view.eventually(
+                    () -> assertThat(view.count("#jobs .lane:has(.bar)")).isEqualTo(4));
+            view.awaitText("#tasks", "relay", "Running");
+            view.click("#masthead", "Nodes");
+            view.eventually(() -> assertThat(browser.evaluate(COLOURS.formatted("#nodes .node")))
+                    .isEqualTo(colours));
+
+            failAndRerunExports(browser, demo.http().url() + "/");
             pauseAJobInTheLiveView(browser);
         }
+    }
+
+    private static void failAndRerunExports(Browser browser, String demoPage) throws Exception {
+        LiveView page = LiveView.open(browser, demoPage);
+        page.click("#tenants", "Make some tenants fail");
+        page.awaitText("#exports", "is down");
+        LiveView view = LiveView.open(browser, browser.evaluate("document.getElementById('rerun').href"));
+        view.awaitText("#causes", "3 keys", "the storage in Asia is unavailable");
+
+        page = LiveView.open(browser, demoPage);
+        page.click("#tenants", "Repair the storage");
+        page.awaitText("#exports", "The storage works, but");
+        view = LiveView.open(browser, browser.evaluate("document.getElementById('rerun').href"));
+        view.click("#job", "Rerun all");
+        view.click("dialog", "Rerun all");
+        view.awaitText("#job .badge", "OK");
+
+        page = LiveView.open(browser, demoPage);
+        page.awaitText("#tenants", "All exports are OK");
+        page.awaitText("#live-view[href]", "Open");
     }
 
     private static void pauseAJobInTheLiveView(Browser browser) throws Exception {

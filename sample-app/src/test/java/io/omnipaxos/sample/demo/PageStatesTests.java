@@ -96,10 +96,18 @@ class PageStatesTests {
         showDemo(running(1, 5, "invoices"), running(2, 0, "reports"), running(3, 0, "reminders"));
 
         assertThat(texts("h1")).isEqualTo("OmniPaxos for Spring Boot");
-        assertThat(texts("#nodes-1 li")).isEqualTo("invoices|settlements");
+        assertThat(texts("#nodes-1 li")).isEqualTo("invoices|relay|settlements");
         assertThat(texts("#nodes-3 li")).isEqualTo("reminders");
         for (String part : List.of(
-                "h1", "pre", ".held li", ".lane", "#scale", "[data-action=kill]", "summary", "#live-view[href]")) {
+                "h1",
+                "pre",
+                ".held li",
+                ".lane",
+                "#scale",
+                "[data-action=kill]",
+                "summary",
+                "#outage",
+                "#live-view[href]")) {
             assertThat(browser.isOnFirstScreen(part)).as(part).isTrue();
         }
         assertThat(browser.evaluate(
@@ -123,8 +131,8 @@ class PageStatesTests {
 
     @Test
     void theBarOfAPausedLeaderEndsWithItsLastRunAndTheGapIncludesDetection() throws Exception {
-        ran("settlements", 1, 5, 0, 12_000);
-        ran("settlements", 2, 9, 15_000, 60_000);
+        ran("relay", 1, 5, 0, 12_000);
+        ran("relay", 2, 9, 15_000, 60_000);
         NodeView resumed = running(1, 0);
         changes(
                 resumed,
@@ -134,20 +142,43 @@ class PageStatesTests {
 
         showDemo(resumed, running(2, 9), running(3, 0));
 
-        assertThat(extents("[data-job=settlements] .bar")).isEqualTo("0-12000 15000-60000");
-        assertThat(extents("[data-job=settlements] .outage")).isEqualTo("12000-15000");
-        assertThat(texts("#moves span")).isEqualTo("settlements: node 1 → 2, token 5 → 9, 3.0 s between runs");
+        assertThat(extents("[data-job=relay] .bar")).isEqualTo("0-12000 15000-60000");
+        assertThat(extents("[data-job=relay] .outage")).isEqualTo("12000-15000");
+        assertThat(texts("#moves span")).isEqualTo("relay: node 1 → 2, token 5 → 9, 3.0 s between runs");
     }
 
     @Test
     void aJobThatStallsOrHasStoppedLeavesAGap() throws Exception {
         ran("reports", 1, 7, 0, 12_000);
-        ran("reports", 1, 7, 18_000, 48_000);
+        ran("reports", 1, 7, 21_000, 48_000);
 
         showDemo(running(1, 0), down(2, State.ENDED), down(3, State.ENDED));
 
-        assertThat(extents("[data-job=reports] .bar")).isEqualTo("0-12000 18000-48000");
-        assertThat(extents("[data-job=reports] .outage")).isEqualTo("12000-18000 48000-60000");
+        assertThat(extents("[data-job=reports] .bar")).isEqualTo("0-12000 21000-48000");
+        assertThat(extents("[data-job=reports] .outage")).isEqualTo("12000-21000 48000-60000");
+        assertThat(texts("#moves li")).isEmpty();
+    }
+
+    @Test
+    void theTimeBetweenTwoScheduledRunsIsNoOutage() throws Exception {
+        ran("settlements", 1, 5, 42_000, 42_000);
+        ran("settlements", 1, 5, 52_000, 52_000);
+
+        showDemo(running(1, 5), running(2, 0), running(3, 0));
+
+        assertThat(extents("[data-job=settlements] .bar")).isEqualTo("42000-52000");
+        assertThat(extents(".outage")).isEmpty();
+    }
+
+    @Test
+    void callbacksAreListedInTheOrderOfTheirCalls() throws Exception {
+        ran("elected", 1, 5, 0, 0);
+        ran("elected", 2, 9, 2000, 2000);
+        ran("revoked", 1, 5, 1000, 1000);
+
+        showDemo(running(1, 0), running(2, 9), running(3, 0));
+
+        assertThat(texts("#callbacks b")).isEqualTo("Node 1 elected|Node 1 revoked|Node 2 elected");
         assertThat(texts("#moves li")).isEmpty();
     }
 
@@ -166,7 +197,7 @@ class PageStatesTests {
         showDemo(running(1, 9), running(2, 5), running(3, 0));
 
         assertThat(texts(".badge")).isEqualTo("cluster leader|follower|follower");
-        assertThat(texts(".held li")).isEqualTo("settlements");
+        assertThat(texts(".held li")).isEqualTo("relay|settlements");
     }
 
     @Test
@@ -226,7 +257,7 @@ class PageStatesTests {
     }
 
     private void showDemo(NodeView... nodes) throws Exception {
-        visit("/index.html", new ClusterView(true, List.of(nodes), null, runs, START + 60_000));
+        visit("/index.html", new ClusterView(true, List.of(nodes), null, null, runs, START + 60_000));
     }
 
     private void visit(String path, Object served) throws Exception {

@@ -6,6 +6,7 @@ import static org.springframework.test.web.servlet.request.MockMvcRequestBuilder
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
 import io.omnipaxos.sample.node.NodeApplication;
+import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.test.AutoConfigureTestLeadership;
 import io.omnipaxos.spring.test.TestJobs;
 import io.omnipaxos.spring.test.TestRunOnce;
@@ -45,11 +46,23 @@ class TenantsTests {
     }
 
     @Test
+    void anOutageFailsOnlyTheTenantsOfItsRegionUntilItEnds(@Autowired Tenants tenants) throws Exception {
+        Instant time = Instant.parse("2030-01-01T17:00:00Z");
+        tenants.setOutage(true);
+
+        assertThat(jobs.run("export", "sakura", time).outcome()).isEqualTo(Outcome.FAILED);
+        jobs.run("export", "bergmann", time).assertSucceeded();
+
+        mvc.perform(delete("/outage")).andExpect(status().isNoContent());
+        jobs.run("export", "sakura", time).assertSucceeded();
+    }
+
+    @Test
     void unknownZoneFailsOnlyItsTenant() throws Exception {
         save("atlantis", "Ocean/Atlantis");
 
         assertThat(jobs.invalidKeys("export")).containsOnlyKeys("atlantis");
-        assertThat(jobs.keys("export")).containsExactly("acme", "bergmann", "sakura");
+        assertThat(jobs.keys("export")).containsExactly("acme", "bergmann", "hanbit", "merlion", "sakura");
     }
 
     @Test
@@ -57,7 +70,7 @@ class TenantsTests {
         mvc.perform(delete("/tenants/acme")).andExpect(status().isNoContent());
 
         tenants.seed();
-        assertThat(jobs.keys("export")).containsExactly("bergmann", "sakura");
+        assertThat(jobs.keys("export")).containsExactly("bergmann", "hanbit", "merlion", "sakura");
 
         once.forget("seed-tenants");
         tenants.seed();

@@ -1,0 +1,29 @@
+package io.omnipaxos.sample.jobs;
+
+import io.omnipaxos.leadership.Tenure;
+import io.omnipaxos.spring.OnLeaderElected;
+import io.omnipaxos.spring.OnLeaderRevoked;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.stereotype.Component;
+
+/** The callbacks and the task of the cluster leader. The demo's page shows these methods. */
+@Component
+@ConditionalOnBooleanProperty("sample.named-jobs")
+class ClusterLeader {
+
+    private final Runs runs;
+
+    ClusterLeader(Runs runs) {
+        this.runs = runs;
+    }
+
+    @OnLeaderElected
+    void elected(Tenure tenure) {
+        runs.note("elected", tenure);
+    }
+
+    @OnLeaderRevoked
+    void revoked(Tenure tenure) {
+        runs.note("revoked", tenure);
+    }
+}
