@@ -111,7 +111,7 @@ class GuaranteesTest {
                     "After a single crash, all other nodes still have their sessions.",
                     Mutation.SESSION_ENDED_BY_A_MISSED_RENEWAL),
             simulated(
-                    "A lost quorum moves nothing",
+                    "Nodes keep their locks and named leaderships",
                     "After all nodes were isolated for longer than a session, each still has its session.",
                     Mutation.SESSION_OUTAGE_COUNTED_AGAINST_SESSIONS));
 
@@ -168,7 +168,7 @@ class GuaranteesTest {
                     "JobSafetyTests",
                     "FaultSuiteTests"),
             tested(
-                    "Its token never falls",
+                    "A job's fencing token never decreases",
                     "Under random faults, while jobs move between leaderships.",
                     "JobMoveSimulationTests",
                     "FaultSuiteTests"),
@@ -196,11 +196,11 @@ class GuaranteesTest {
                     "RunTests",
                     "LeadershipContract"),
             tested(
-                    "If it does not run",
+                    "If a job does not run",
                     "The real meters are fed to promtool, for each way in which a job can fail to run.",
                     "JobPromiseTests"),
             tested(
-                    "A single instant starts at most once",
+                    "The instant of a `JobKey.at` starts at most once",
                     "Under random faults and changing keys.",
                     "KeyedJobFaultTests",
                     "KeyedJobSimulationTests",
@@ -229,7 +229,7 @@ class GuaranteesTest {
                     "RunOnceTests",
                     "FaultSuiteTests"),
             tested(
-                    "The own transaction of a fenced method",
+                    "The transaction around a fenced method",
                     "Fenced methods run on a real node and database.",
                     "RunOnceTests",
                     "PostgresRunOnceTests"),
