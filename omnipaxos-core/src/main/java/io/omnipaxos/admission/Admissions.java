@@ -58,9 +58,9 @@ public final class Admissions {
         return (Running) key.get();
     }
 
-    /** Returns whether no work is running, not counting abandoned work. */
+    /** Returns whether no work is running, not counting abandoned or continuous work. */
     public boolean isIdle() {
-        return running.stream().allMatch(Running::isAbandoned);
+        return running.stream().allMatch(work -> work.isAbandoned() || work.isContinuous());
     }
 
     /** Returns whether no work is running or being admitted. */
@@ -282,6 +282,7 @@ public final class Admissions {
         private volatile long admittedNanos;
         private volatile @Nullable Running outermost;
         private volatile boolean abandonsNested;
+        private volatile boolean continuous;
         private volatile boolean threadInterrupted;
         private @Nullable Thread thread;
         private boolean interrupted;
@@ -289,6 +290,16 @@ public final class Admissions {
         boolean isAbandoned() {
             Running outer = outermost;
             return outer != null && outer.abandonsNested;
+        }
+
+        boolean isContinuous() {
+            Running outer = outermost;
+            return outer == null ? continuous : outer.continuous;
+        }
+
+        @Override
+        public void markContinuous() {
+            continuous = true;
         }
 
         @Override

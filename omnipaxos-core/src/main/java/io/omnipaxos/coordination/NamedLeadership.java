@@ -344,13 +344,20 @@ final class NamedLeadership implements Grantor {
         return known == null || known.pid() == pid() ? null : known;
     }
 
-    /** Moves the name unless it has running work or is already moving. Returns whether it does. */
+    /** Moves the name unless it has running work that ends by itself, or is already moving. Returns whether it does. */
     boolean rebalance(long successor) {
-        if (grant == null || move != null || hasWork()) {
+        LocalLeadership working = hasWork() ? local : null;
+        if (grant == null
+                || move != null
+                || (working != null && !working.admissions().isIdle())) {
             return false;
         }
         // Work that was admitted just now is awaited without a timeout.
         drain(successor, false, "the names are being rebalanced");
+        if (working != null) {
+            // Continuous work may ignore its interrupt.
+            working.limitHandover();
+        }
         return true;
     }
 
@@ -422,7 +429,7 @@ final class NamedLeadership implements Grantor {
     public void endLeadership(long successor, boolean evenIfNobodyFollows) {
         SessionLease session = names.session();
         LocalLeadership awake = wake();
-        if (session == null || !awake.isLeader()) {
+        if (session == null || !awake.admitsWork()) {
             awake.handoverRefused("this node does not hold the name");
         } else if (successor == pid()) {
             drain(successor, false, "this node continues with a higher token");

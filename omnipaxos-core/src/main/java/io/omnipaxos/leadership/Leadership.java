@@ -15,6 +15,10 @@ public interface Leadership {
     /**
      * Returns whether this node may start leader-only work at this instant. Each call compares the lease with the
      * clock, so a lost event or a stalled thread cannot keep the result true.
+     *
+     * <p>If this method or {@link #holdsLease} returns false on an elected node, or {@link #admit} refuses work, the listeners
+     * receive {@code revoked}, and {@code elected} when the lease is back, however briefly it has lapsed. {@link #leader} and
+     * {@link #leaseState} do not have that effect.
      */
     boolean isLeader();
 
@@ -48,6 +52,9 @@ public interface Leadership {
     /**
      * Returns whether the leadership with this token still holds its lease, including during a handover, when it admits
      * no new work. The default implementation returns whether this node holds a lease with any token.
+     *
+     * <p>A leadership that resumes keeps its token, so the result can become true again. A loop on this condition can therefore
+     * still be running when the next elected callback starts another. With Spring, put the loop into a {@code @WhileLeader} method.
      */
     default boolean holdsLease(long fencingToken) {
         return leaseRemaining().isPresent();

@@ -4,6 +4,9 @@ package io.omnipaxos.leadership;
  * Notified of leadership changes after they have taken effect. Calls are made in order on a dedicated thread, never on
  * the node's event loop. {@code elected} and {@code revoked} strictly alternate. An exception from a listener is logged
  * and has no other effect.
+ *
+ * <p>A call that has run for the revoke timeout is interrupted if {@code revoked} waits for it. If {@code elected} ignores that,
+ * {@code revoked} is called on another thread, and again after {@code elected} has returned.
  */
 public interface LeadershipListener {
 

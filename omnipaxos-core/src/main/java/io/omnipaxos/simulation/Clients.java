@@ -1,5 +1,6 @@
 package io.omnipaxos.simulation;
 
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.node.AppendException;
@@ -89,7 +90,7 @@ final class Clients {
         }
         Admission admission;
         try {
-            admission = node.node().leadership().admit();
+            admission = QuietChecks.get(node.node().leadership()::admit);
         } catch (NotLeaderException refused) {
             return;
         }

@@ -15,6 +15,7 @@ import io.omnipaxos.internal.jobs.runtime.TimerBinding;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.service.job.JobCommand;
@@ -282,7 +283,7 @@ public final class NodeJobs implements AutoCloseable {
     }
 
     private void removeExpiredRecords() {
-        if (!leaderships.cluster().get().isLeader()) {
+        if (!QuietChecks.isLeader(leaderships.cluster().get())) {
             return;
         }
         environment.records().records().keySet().forEach(name -> {

@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.concurrent.KeepAlive;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.internal.jobs.keys.KeyedOptions;
-import io.omnipaxos.internal.jobs.launch.KeepAlive;
 import io.omnipaxos.internal.jobs.launch.KeyedCall;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.timers.KeyedJobSettings;

@@ -3,7 +3,7 @@
  *
  * <p>Several nodes can run in one process. The only static state is the names of locked directories, which are system
  * properties, the set of threads that are closing an application, each thread's open transactions, and the
- * thread-local {@code WorkContext}.
+ * thread-local {@code WorkContext}, current callback and mark of {@code QuietChecks}.
  *
  * <p>These threads have the prefix {@code omnipaxos-<pid>-}:
  *
@@ -47,10 +47,12 @@
  *   <li>{@code job-events}: listeners for job events, one after the other.
  *   <li>{@code job-cancel}: cancels the future that a stopped job has returned.
  *   <li>{@code shedlock}: reads once whether a long run of an adopted job has extended its lock.
- *   <li>{@code keep-alive}: not a daemon, so it keeps the JVM of an application with a keyed job running.
+ *   <li>{@code keep-alive}: not a daemon, so it keeps the JVM of an application with a keyed job or a leader task running.
  *   <li>{@code scan-*}: repeats a slow scan of keys, names or locks for the health details, meters and the live view.
  *   <li>{@code lifecycle-*}: starts, supervises and stops leader-only beans and listener containers.
  *   <li>{@code callback-*}: the callbacks of a bean that is created late, until it has caught up.
+ *   <li>{@code spare-callbacks}: the callbacks of a leadership while an abandoned callback occupies their thread.
+ *   <li>{@code task-<task>}: one leader task, for as long as its node leads.
  *   <li>{@code transaction-watch}, {@code transaction-abort}: check the grants of open fenced transactions, and abort one whose
  *       grant has ended.
  *   <li>{@code side-connection}: opens one connection outside the pool for fencing, so that its caller can stop waiting.

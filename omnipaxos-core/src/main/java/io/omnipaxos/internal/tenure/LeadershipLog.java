@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.tenure;
 
+import io.omnipaxos.internal.concurrent.ThreadStack;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.node.NodeEvent;
 import java.time.Duration;
@@ -40,6 +41,28 @@ final class LeadershipLog {
                 + text(context.settings().revokeTimeout()));
         context.events().accept(NodeEvent.Kind.HANDOVER, message);
         logger.error("{}: leadership is given up anyway", message);
+    }
+
+    void callbackIsOverdue(String callback, Duration limit, Thread thread) {
+        logger.warn(
+                "{} has not returned within {}, and all later callbacks wait for it. It is interrupted if the leadership ends"
+                        + " meanwhile. Move a loop to a @WhileLeader method, or raise omnipaxos.callback.revoke-timeout",
+                named(callback),
+                text(limit),
+                new ThreadStack(thread));
+    }
+
+    void callbackIsInterrupted(String callback) {
+        logger.error(
+                "{} is interrupted, because it delays the end of the leadership. Move a loop to a @WhileLeader method",
+                named(callback));
+    }
+
+    void callbackIsAbandoned(String callback, Thread thread) {
+        logger.error(
+                "{} is still running after the end of the leadership. The other callbacks continue without it",
+                named(callback),
+                new ThreadStack(thread));
     }
 
     void callbackEndsApplication() {

@@ -1,13 +1,13 @@
 package io.omnipaxos.internal.tenure;
 
-import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.Tenure;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,67 +19,78 @@ final class Listeners {
 
     private final LeadershipLog log;
     private final List<Entry> entries = new CopyOnWriteArrayList<>();
-    private @Nullable Tenure elected;
 
-    /** The thread that is inside a listener. */
-    private volatile @Nullable Thread calling;
+    /** Null between a revocation and the next election. */
+    private volatile @Nullable Election election;
+
+    /** One call of {@code elected}. Not a record, because a tenure that resumes is elected again. */
+    static final class Election {
+
+        final Tenure tenure;
+        final AtomicBoolean lapseSeen = new AtomicBoolean();
+
+        Election(Tenure tenure) {
+            this.tenure = tenure;
+        }
+    }
 
     Listeners(LeadershipLog log) {
         this.log = log;
     }
 
-    /** @param executor null while the node is not running */
-    Leaderships.Registration add(LeadershipListener listener, @Nullable Executor executor) {
+    /** @param queue null while the node is not running */
+    Leaderships.Registration add(LeadershipListener listener, @Nullable CallbackQueue queue) {
         Entry entry = new Entry(listener);
         entries.add(entry);
-        Tenure tenure = elected;
-        if (tenure != null && executor != null) {
-            executor.execute(() -> entry.invoke("elected", each -> each.elected(tenure)));
+        Election current = election;
+        if (current != null && queue != null) {
+            queue.add(List.of(entry.step(Kind.ELECTED, "elected", each -> each.elected(current.tenure))));
         }
         return entry;
     }
 
-    void elected(Executor executor, Tenure tenure) {
-        if (elected == null) {
-            elected = tenure;
-            call(executor, "elected", listener -> listener.elected(tenure));
+    /** Returns the election that the listeners consider current, or null. Thread-safe. */
+    @Nullable
+    Election election() {
+        return entries.isEmpty() ? null : election;
+    }
+
+    void elected(CallbackQueue queue, Tenure tenure) {
+        if (election == null) {
+            election = new Election(tenure);
+            call(queue, Kind.ELECTED, "elected", listener -> listener.elected(tenure));
         }
     }
 
     /**
      * Reports the end of the current tenure, unless it was reported already.
      *
-     * @return completes once the listeners have returned
+     * @return completes once the listeners have returned or are abandoned
      */
-    CompletableFuture<Void> revoked(Executor executor, String reason) {
-        Tenure tenure = elected;
-        if (tenure == null) {
+    CompletableFuture<Void> revoked(CallbackQueue queue, String reason) {
+        Election ended = election;
+        if (ended == null) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> returned = new CompletableFuture<>();
-        call(executor, "revoked", listener -> listener.revoked(tenure, reason));
+        call(queue, Kind.REVOKED, "revoked", listener -> listener.revoked(ended.tenure, reason));
         // Only now, so that the call can be repeated after running out of memory.
-        elected = null;
+        election = null;
+        queue.endTerm();
         // A separate task, because a simulated listener takes its time after it has returned.
-        executor.execute(() -> returned.complete(null));
+        queue.add(List.of(CallbackStep.internal(() -> returned.complete(null))));
         return returned;
     }
 
-    /** Returns whether a listener has started the shutdown, so that it and all later calls wait for its end. Thread-safe. */
-    boolean waitForShutdown() {
-        return ShutdownThreads.waitsForShutdown(calling);
-    }
-
-    /** Returns whether the calling thread is inside a listener. Thread-safe. */
-    boolean isCallingThread() {
-        return Thread.currentThread().equals(calling);
-    }
-
     /** Thread-safe. */
-    void call(Executor executor, String event, Consumer<LeadershipListener> call) {
+    void call(CallbackQueue queue, String event, Consumer<LeadershipListener> call) {
+        call(queue, Kind.OTHER, event, call);
+    }
+
+    private void call(CallbackQueue queue, Kind kind, String event, Consumer<LeadershipListener> call) {
         if (!entries.isEmpty()) {
-            List<Entry> receivers = List.copyOf(entries);
-            executor.execute(() -> receivers.forEach(entry -> entry.invoke(event, call)));
+            queue.add(
+                    entries.stream().map(entry -> entry.step(kind, event, call)).toList());
         }
     }
 
@@ -92,16 +103,18 @@ final class Listeners {
             this.listener = listener;
         }
 
-        void invoke(String event, Consumer<LeadershipListener> call) {
-            calling = Thread.currentThread();
+        CallbackStep step(Kind kind, String event, Consumer<LeadershipListener> call) {
+            return new CallbackStep(
+                    kind, this, listener.getClass().getName() + "." + event + "()", () -> invoke(event, call));
+        }
+
+        private void invoke(String event, Consumer<LeadershipListener> call) {
             try {
                 if (!removed) {
                     call.accept(listener);
                 }
             } catch (Throwable failure) {
                 log.listenerFailed(event, failure);
-            } finally {
-                calling = null;
             }
         }
 

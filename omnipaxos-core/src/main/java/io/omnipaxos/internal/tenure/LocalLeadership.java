@@ -6,6 +6,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.tenure.Listeners.Election;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
@@ -24,6 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalLeadership implements Leadership {
 
+    private static final Duration LAPSE_POLL = Duration.ofMillis(10);
+
     private final String name;
     private final LeaseClock clock;
     private final Grantor grantor;
@@ -44,6 +49,10 @@ public final class LocalLeadership implements Leadership {
     private final Listeners listeners;
 
     private volatile @Nullable Started started;
+
+    /** Kept after a stop, because a callback can outlast it. */
+    private volatile @Nullable CallbackQueue lastCallbacks;
+
     private @Nullable Handover handover;
     private Ballot firstAwaited = Ballot.NONE;
 
@@ -56,7 +65,11 @@ public final class LocalLeadership implements Leadership {
     private boolean suspended;
 
     /** The state that belongs to one start of the node. */
-    private record Started(LeadershipContext context, HandoverRequests requests, MemoryRetry releaseFailure) {}
+    private record Started(
+            LeadershipContext context,
+            CallbackQueue callbacks,
+            HandoverRequests requests,
+            MemoryRetry releaseFailure) {}
 
     /** A planned end of a tenure. */
     private static final class Handover {
@@ -106,14 +119,16 @@ public final class LocalLeadership implements Leadership {
     /** Adds a listener. If this node leads, the listener receives {@code elected} first. */
     public Leaderships.Registration addListener(LeadershipListener listener) {
         Started current = started;
-        return listeners.add(
-                listener, current == null ? null : current.context().callbacks());
+        return listeners.add(listener, current == null ? null : current.callbacks());
     }
 
     /** Begins to use the threads of a node. A leadership can be started again after {@link #stop}. */
     public void start(LeadershipContext context) {
+        CallbackQueue callbacks = new CallbackQueue(
+                context.callbacks(), CallbackQueue.NEXT_TICK, context.settings().revokeTimeout(), log);
+        lastCallbacks = callbacks;
         started = new Started(
-                context, new HandoverRequests(grantor, context, log), new MemoryRetry(context.loop()::fail));
+                context, callbacks, new HandoverRequests(grantor, context, log), new MemoryRetry(context.loop()::fail));
     }
 
     /** Begins a tenure, whose lease has been published. Has no effect during a tenure. */
@@ -121,11 +136,11 @@ public final class LocalLeadership implements Leadership {
         announced = tenure;
         retained = tenure;
         suspended = false;
-        listeners.elected(started().context().callbacks(), tenure);
+        listeners.elected(started().callbacks(), tenure);
     }
 
     public void leaderChanged(LeaderChange change) {
-        listeners.call(started().context().callbacks(), "changed", listener -> listener.changed(change));
+        listeners.call(started().callbacks(), "changed", listener -> listener.changed(change));
     }
 
     /**
@@ -149,8 +164,8 @@ public final class LocalLeadership implements Leadership {
         context.events().accept(NodeEvent.Kind.HANDOVER, log.named("a handover begins: " + reason));
         admissions.stopFor(ballot);
         admissions.closeWorkOn(ShutdownThreads::waitsForShutdown);
-        CompletableFuture<Void> revoked = listeners.revoked(context.callbacks(), reason);
-        if (listeners.waitForShutdown()) {
+        CompletableFuture<Void> revoked = listeners.revoked(current.callbacks(), reason);
+        if (current.callbacks().threads().stream().anyMatch(ShutdownThreads::waitsForShutdown)) {
             log.callbackEndsApplication();
             revoked.complete(null);
         }
@@ -244,21 +259,60 @@ public final class LocalLeadership implements Leadership {
 
     private void reportEnd(Started current, Tenure tenure, String reason) {
         LeadershipContext context = current.context();
-        CompletableFuture<Void> unused = listeners.revoked(context.callbacks(), reason);
+        CompletableFuture<Void> unused = listeners.revoked(current.callbacks(), reason);
         if (context.settings().interruptsOnLoss() && (handover == null || !handover.released)) {
             List<String> interrupted = admissions.interruptRunning(tenure.ballot());
             if (!interrupted.isEmpty()) {
                 log.interruptedOnLoss(context, interrupted);
             }
         }
+        reportEndOfWork(current, tenure);
+    }
+
+    private void reportEndOfWork(Started current, Tenure tenure) {
+        LeadershipContext context = current.context();
         if (tenure.equals(announced)) {
-            unused = context.bounded(
+            CompletableFuture<Void> unused = context.bounded(
                             drained(tenure.ballot()), context.settings().drainTimeout(), () -> {})
                     .thenRun(() -> {
                         if (current.equals(started)) {
-                            listeners.call(context.callbacks(), "ended", listener -> listener.ended(tenure));
+                            listeners.call(current.callbacks(), "ended", listener -> listener.ended(tenure));
                         }
                     });
+        }
+    }
+
+    /**
+     * Called on a thread that was denied the lease. A grantor does not report a brief lapse, but a loop that has ended on it needs
+     * another election to start again.
+     *
+     * @param election the one that was current before the lease was checked
+     */
+    private void lapseSeen(@Nullable Election election) {
+        Started current = started;
+        if (election != null && current != null && !QuietChecks.isQuiet() && !election.lapseSeen.getAndSet(true)) {
+            LeadershipContext context = current.context();
+            try {
+                // The loop of a name is a monitor, for which the caller must not wait.
+                context.answers().execute(() -> context.loop().execute(() -> reportLapse(election), () -> {}));
+            } catch (RejectedExecutionException stopped) {
+                // The stop has revoked the leadership.
+            }
+        }
+    }
+
+    /** Waits until the lease is back, unless the grantor reports its end first. */
+    private void reportLapse(Election election) {
+        Started current = started;
+        if (current == null || !election.equals(listeners.election())) {
+            return;
+        }
+        if (admitsWork()) {
+            CompletableFuture<Void> unused = listeners.revoked(current.callbacks(), "the lease lapsed briefly");
+            reportEndOfWork(current, election.tenure);
+            listeners.elected(current.callbacks(), election.tenure);
+        } else {
+            Future<?> unused = current.context().loop().later(LAPSE_POLL, () -> reportLapse(election));
         }
     }
 
@@ -278,7 +332,7 @@ public final class LocalLeadership implements Leadership {
         retained = null;
         suspended = false;
         if (current != null) {
-            CompletableFuture<Void> unused = listeners.revoked(current.context().callbacks(), reason);
+            CompletableFuture<Void> unused = listeners.revoked(current.callbacks(), reason);
             endHandover(current);
             current.requests().close();
         }
@@ -292,7 +346,11 @@ public final class LocalLeadership implements Leadership {
 
     /** Returns whether a callback waits for the calling thread's shutdown, which therefore must not wait for it. Thread-safe. */
     public boolean callbackWaitsForShutdown() {
-        return listeners.isCallingThread() || listeners.waitForShutdown();
+        CallbackQueue callbacks = lastCallbacks;
+        return callbacks != null
+                && callbacks.threads().stream()
+                        .anyMatch(thread ->
+                                thread.equals(Thread.currentThread()) || ShutdownThreads.waitsForShutdown(thread));
     }
 
     /** Stops waiting for the work of tenures before this ballot. */
@@ -311,8 +369,10 @@ public final class LocalLeadership implements Leadership {
     @Override
     @SuppressWarnings("deprecation")
     public boolean isLeader() {
+        Election election = listeners.election();
         boolean leads = admitsWork();
         if (!leads) {
+            lapseSeen(election);
             admissions.noteDenial();
         }
         return leads;
@@ -354,7 +414,12 @@ public final class LocalLeadership implements Leadership {
     @Override
     @SuppressWarnings("deprecation")
     public boolean holdsLease(long fencingToken) {
-        boolean holds = leaseState(fencingToken) == LeaseState.HELD;
+        Election election = listeners.election();
+        LeaseState state = leaseState(fencingToken);
+        if (state == LeaseState.SUSPENDED) {
+            lapseSeen(election);
+        }
+        boolean holds = state == LeaseState.HELD;
         if (!holds && admissions.findBoundToken().equals(OptionalLong.of(fencingToken))) {
             admissions.noteDenial();
         }
@@ -373,7 +438,17 @@ public final class LocalLeadership implements Leadership {
 
     @Override
     public Admission admit() {
-        return grantor.decorate(admissions.admit());
+        Election election = listeners.election();
+        try {
+            return grantor.decorate(admissions.admit());
+        } catch (NotLeaderException refused) {
+            // Work of an earlier tenure is refused even if the lease holds.
+            if (election != null
+                    && findFencingToken().stream().allMatch(token -> token == election.tenure.fencingToken())) {
+                lapseSeen(election);
+            }
+            throw refused;
+        }
     }
 
     @Override
@@ -403,7 +478,7 @@ public final class LocalLeadership implements Leadership {
     private CompletableFuture<Boolean> request(long successor, boolean evenIfNobodyFollows, boolean quiet) {
         Started current = started;
         // A node that leads only for its locks after admission has stopped can still make an offer.
-        boolean leads = quiet ? leaseRemaining().isPresent() : isLeader();
+        boolean leads = quiet ? leaseRemaining().isPresent() : QuietChecks.isLeader(this);
         return current == null || (!leads && !evenIfNobodyFollows)
                 ? CompletableFuture.completedFuture(false)
                 : current.requests().submit(successor, evenIfNobodyFollows, quiet);

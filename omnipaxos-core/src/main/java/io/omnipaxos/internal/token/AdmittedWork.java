@@ -25,6 +25,9 @@ public interface AdmittedWork {
     /** Returns the renewal of this work's leadership. */
     TokenRenewal renewal();
 
+    /** Declares that this work ends only when a handover begins, so that it does not keep the leadership from being idle. */
+    void markContinuous();
+
     /** Keeps all handovers from waiting for the work that this work has admitted in turn. That work keeps its token. */
     void abandonNestedWork();
 

@@ -4,6 +4,7 @@ import io.omnipaxos.internal.jobs.engine.Effect;
 import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.internal.jobs.engine.Notice;
 import io.omnipaxos.internal.jobs.engine.RunRef;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -158,7 +159,7 @@ final class JobEffects {
     @Nullable
     Admission admit() {
         try {
-            Admission admission = job.leadership().admit();
+            Admission admission = QuietChecks.get(job.leadership()::admit);
             work = AdmittedWork.of(admission);
             return admission;
         } catch (NotLeaderException lost) {

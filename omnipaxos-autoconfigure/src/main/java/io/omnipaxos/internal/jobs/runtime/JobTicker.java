@@ -4,6 +4,7 @@ import io.omnipaxos.internal.jobs.engine.Effect;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -86,7 +87,7 @@ public final class JobTicker {
 
         void poll() {
             State state = new State(
-                    leadership.isLeader(),
+                    QuietChecks.isLeader(leadership),
                     leadership.leader(),
                     environment.records().leaderToken());
             if (!state.equals(last)) {

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.internal.jobs.engine.View;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -75,7 +76,7 @@ final class JobView implements View {
 
     @Override
     public boolean isLeader() {
-        return job.leadership().isLeader();
+        return QuietChecks.isLeader(job.leadership());
     }
 
     @Override

@@ -1,11 +1,11 @@
-package io.omnipaxos.internal.jobs.launch;
+package io.omnipaxos.internal.concurrent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Keeps the JVM of an application without a web server running, as the pool of a {@code @Scheduled} method does. The threads that run
- * keyed jobs cannot do that: they are daemons, so that a hung run does not prevent the exit. Thread-safe.
+ * keyed jobs and leader tasks cannot do that: they are daemons, so that a hung run does not prevent the exit. Thread-safe.
  */
 public final class KeepAlive {
 

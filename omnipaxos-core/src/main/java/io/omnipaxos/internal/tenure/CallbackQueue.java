@@ -1,0 +1,336 @@
+package io.omnipaxos.internal.tenure;
+
+import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.tenure.CallbackStep.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the callbacks of one leadership one at a time and in order, and bounds how long one of them can delay a revocation.
+ *
+ * <p>A callback is overdue when it has run for the limit. If a revoked callback waits behind it, it is interrupted, unless it is a
+ * revoked callback itself. One second later it is abandoned: the queue continues on another thread, and holds back only the calls
+ * of the same receiver. That receiver is revoked immediately, which may be what ends its loop, and once more when its elected
+ * callback has returned, because that may have started more work.
+ *
+ * <p>Time is counted in ticks, so a pause of the process does not make a callback overdue. Thread-safe.
+ */
+public final class CallbackQueue {
+
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final int TICKS_PER_SECOND = 10;
+
+    /** Not a thread of the node, because the callbacks of a node that has failed need the same bound. */
+    static final Executor NEXT_TICK =
+            CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+
+    private static final ThreadLocal<@Nullable Call> CURRENT = new ThreadLocal<>();
+
+    private final Executor executor;
+    private final Executor nextTick;
+    private final long limitTicks;
+    private final LeadershipLog log;
+
+    // guarded by this
+    private final List<Call> waiting = new ArrayList<>();
+    private final List<Call> abandoned = new ArrayList<>();
+    private Term term = new Term();
+    private long lastSequence;
+    private long begunSequence;
+    private Term begunTerm = term;
+    private @Nullable Call running;
+    private @Nullable String lastInterrupted;
+    private boolean ticking;
+
+    /** @param returned whether it has returned after an interrupt, and has not been called successfully since */
+    public record Overdue(String description, boolean returned) {}
+
+    /** A step in the queue. The steps of one notification have the same sequence number. */
+    private final class Call {
+
+        private final CallbackStep step;
+        private final long sequence;
+        private final Term term;
+        private final List<CallbackStep> followers = new ArrayList<>();
+        private @Nullable Thread thread;
+        private boolean postponed;
+        private long ticks;
+
+        /** The ticks for which it has delayed a revocation while overdue. */
+        private int blockingTicks;
+
+        Call(CallbackStep step, long sequence, Term term) {
+            this.step = step;
+            this.sequence = sequence;
+            this.term = term;
+        }
+
+        CallbackQueue queue() {
+            return CallbackQueue.this;
+        }
+
+        boolean is(Kind kind) {
+            return step.kind() == kind;
+        }
+    }
+
+    CallbackQueue(Executor executor, Executor nextTick, Duration limit, LeadershipLog log) {
+        this.executor = executor;
+        this.nextTick = nextTick;
+        this.limitTicks = Math.max(TICKS_PER_SECOND, limit.dividedBy(TICK));
+        this.log = log;
+    }
+
+    /** Returns the queue whose step the calling thread is running, or null. */
+    public static @Nullable CallbackQueue current() {
+        Call call = CURRENT.get();
+        return call == null ? null : call.queue();
+    }
+
+    /** Returns the term of the calling thread's step. Outside a queue, that term never ends. */
+    public static Term currentTerm() {
+        Call call = CURRENT.get();
+        return call == null ? new Term() : call.term;
+    }
+
+    /**
+     * Runs a step directly after the calling thread's step, or immediately outside a queue. A listener that calls application code in
+     * this way holds no lock meanwhile, and each of its calls has its own limit.
+     */
+    public static void continueWith(CallbackStep step) {
+        Call call = CURRENT.get();
+        if (call == null) {
+            step.action().run();
+        } else {
+            call.followers.add(step);
+        }
+    }
+
+    /** Wraps the actions that the calling thread's step has passed to {@link #continueWith}. */
+    public static void decorateContinuations(UnaryOperator<Runnable> decorator) {
+        Call call = CURRENT.get();
+        if (call != null) {
+            call.followers.replaceAll(step ->
+                    new CallbackStep(step.kind(), step.receiver(), step.description(), decorator.apply(step.action())));
+        }
+    }
+
+    /** Adds the steps of one notification. */
+    void add(List<CallbackStep> steps) {
+        long sequence;
+        synchronized (this) {
+            sequence = ++lastSequence;
+            waiting.addAll(calls(steps, sequence, term));
+            if (!abandoned.isEmpty()) {
+                continueOnSpareThread();
+            }
+        }
+        executor.execute(() -> runUpTo(sequence, null));
+    }
+
+    /** Ends the current term. Steps that are added later belong to the next one. */
+    void endTerm() {
+        Term ended;
+        synchronized (this) {
+            ended = term;
+            term = new Term();
+        }
+        ended.end();
+    }
+
+    /** Runs library code and its further steps on the calling thread, between two notifications. */
+    public void runBetween(Runnable action) {
+        runUpTo(0, CallbackStep.internal(action));
+    }
+
+    private List<Call> calls(List<CallbackStep> steps, long sequence, Term of) {
+        return steps.stream().map(step -> new Call(step, sequence, of)).toList();
+    }
+
+    private void continueOnSpareThread() {
+        Thread spare = new Thread(() -> runUpTo(Long.MAX_VALUE, null), "omnipaxos-spare-callbacks");
+        spare.setContextClassLoader(
+                Objects.requireNonNull(abandoned.get(0).thread).getContextClassLoader());
+        spare.setDaemon(true);
+        spare.start();
+    }
+
+    private void runUpTo(long sequence, @Nullable CallbackStep first) {
+        Call enclosing = CURRENT.get();
+        Call call = begin(sequence, first);
+        try {
+            while (call != null) {
+                try {
+                    CURRENT.set(call);
+                    call.step.action().run();
+                } catch (Throwable failure) {
+                    log.listenerFailed(call.step.kind().name(), failure);
+                }
+                call = finishAndBegin(call, sequence);
+            }
+        } finally {
+            release(call);
+            CURRENT.set(enclosing);
+        }
+    }
+
+    /** Waits for the calling thread's turn, and returns its next call, if there is one. */
+    private synchronized @Nullable Call begin(long sequence, @Nullable CallbackStep first) {
+        boolean interrupted = false;
+        while (running != null) {
+            try {
+                wait();
+            } catch (InterruptedException closing) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        Call call = first != null ? new Call(first, begunSequence, begunTerm) : take(Math.max(sequence, begunSequence));
+        if (call != null) {
+            if (call.sequence > begunSequence) {
+                begunSequence = call.sequence;
+                begunTerm = call.term;
+            }
+            if (!ticking && call.step.description() != null) {
+                nextTick.execute(this::tick);
+                ticking = true;
+            }
+            call.thread = Thread.currentThread();
+            running = call;
+        }
+        return call;
+    }
+
+    private @Nullable Call take(long sequence) {
+        for (Iterator<Call> calls = waiting.iterator(); calls.hasNext(); ) {
+            Call call = calls.next();
+            if (call.sequence > sequence) {
+                break;
+            }
+            if (mustWait(call)) {
+                call.postponed = true;
+            } else if (abandonedOf(call).stream().anyMatch(busy -> busy.is(Kind.ELECTED))) {
+                // It stays in the queue for the second revocation.
+                call.postponed = true;
+                return new Call(call.step, call.sequence, call.term);
+            } else {
+                calls.remove();
+                if (call.term.begin(call.step, call.postponed)) {
+                    return call;
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean mustWait(Call call) {
+        return abandonedOf(call).stream()
+                .anyMatch(busy -> !call.is(Kind.REVOKED)
+                        || call.postponed
+                        || busy.is(Kind.REVOKED)
+                        || !busy.term.equals(call.term));
+    }
+
+    private List<Call> abandonedOf(Call call) {
+        return abandoned.stream()
+                .filter(busy -> busy.step.receiver() == call.step.receiver())
+                .toList();
+    }
+
+    /** In one step, so that no other thread takes its turn in the middle of a notification. */
+    private synchronized @Nullable Call finishAndBegin(Call call, long sequence) {
+        release(call);
+        if (call.blockingTicks > 0 && !call.is(Kind.REVOKED)) {
+            // The interrupt was meant for this call only.
+            boolean unused = Thread.interrupted();
+            lastInterrupted = call.step.description();
+        } else if (Objects.equals(lastInterrupted, call.step.description())) {
+            lastInterrupted = null;
+        }
+        int position = (int) waiting.stream()
+                .takeWhile(earlier -> earlier.sequence < call.sequence)
+                .count();
+        waiting.addAll(position, calls(call.followers, call.sequence, call.term));
+        return begin(sequence, null);
+    }
+
+    private synchronized void release(@Nullable Call call) {
+        if (call != null && !abandoned.remove(call) && call.equals(running)) {
+            running = null;
+            notifyAll();
+        }
+    }
+
+    private synchronized void tick() {
+        Call call = running;
+        ticking = false;
+        if (call != null) {
+            nextTick.execute(this::tick);
+            ticking = true;
+            String description = call.step.description();
+            if (description != null && !ShutdownThreads.waitsForShutdown(call.thread)) {
+                watch(call, description, Objects.requireNonNull(call.thread));
+            }
+        }
+    }
+
+    private void watch(Call call, String description, Thread thread) {
+        if (++call.ticks == limitTicks && !call.is(Kind.REVOKED)) {
+            log.callbackIsOverdue(description, TICK.multipliedBy(limitTicks), thread);
+        }
+        Call revocation = waiting.stream()
+                .filter(next -> next.is(Kind.REVOKED) && !mustWait(next))
+                .findFirst()
+                .orElse(null);
+        if (revocation != null && !call.is(Kind.REVOKED)) {
+            revocation.term.revocationIsDelayed();
+        }
+        if (revocation == null || call.ticks < limitTicks) {
+            return;
+        }
+        if (call.blockingTicks++ == 0 && !call.is(Kind.REVOKED)) {
+            revocation.term.cancel();
+            log.callbackIsInterrupted(description);
+            thread.interrupt();
+        } else if (call.blockingTicks > TICKS_PER_SECOND) {
+            log.callbackIsAbandoned(description, thread);
+            release(call);
+            abandoned.add(call);
+            continueOnSpareThread();
+        }
+    }
+
+    /** Returns the threads that are running a callback. */
+    synchronized List<Thread> threads() {
+        return unfinished().stream()
+                .map(call -> Objects.requireNonNull(call.thread))
+                .toList();
+    }
+
+    /** Returns the callbacks that have exceeded the limit. */
+    public synchronized List<Overdue> overdue() {
+        List<Overdue> overdue = unfinished().stream()
+                .filter(call -> call.ticks >= limitTicks)
+                .map(call -> new Overdue(Objects.requireNonNull(call.step.description()), false))
+                .toList();
+        return overdue.isEmpty() && lastInterrupted != null ? List.of(new Overdue(lastInterrupted, true)) : overdue;
+    }
+
+    private List<Call> unfinished() {
+        List<Call> calls = new ArrayList<>(abandoned);
+        if (running != null) {
+            calls.add(running);
+        }
+        return calls;
+    }
+}

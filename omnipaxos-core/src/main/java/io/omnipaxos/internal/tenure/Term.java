@@ -1,0 +1,68 @@
+package io.omnipaxos.internal.tenure;
+
+import java.util.IdentityHashMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The notifications of a leadership up to and including one revocation. A tenure that resumes has several terms. Its end is signalled
+ * without passing through the {@link CallbackQueue}, so no callback can delay it. Thread-safe.
+ */
+public final class Term {
+
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> delayed = new CompletableFuture<>();
+
+    /** For each receiver with an elected step, whether any has begun. Guarded by the queue. */
+    private final IdentityHashMap<Object, Boolean> elected = new IdentityHashMap<>(2);
+
+    private volatile boolean cancelled;
+
+    Term() {}
+
+    /** Runs an action, which must not block, when the leadership ends, is suspended or begins a handover. */
+    public void onEnd(Runnable action) {
+        CompletableFuture<Void> unused = ended.thenRun(action);
+    }
+
+    /** Runs an action, which must not block, if the revoked callbacks have to wait for an earlier callback. */
+    public void onDelayedRevocation(Runnable action) {
+        CompletableFuture<Void> unused = delayed.thenRun(action);
+    }
+
+    public boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    /** Returns whether an overdue callback was interrupted, after which nothing more should be started. */
+    public boolean isCancelled() {
+        return cancelled;
+    }
+
+    void end() {
+        ended.complete(null);
+    }
+
+    void revocationIsDelayed() {
+        delayed.complete(null);
+    }
+
+    void cancel() {
+        cancelled = true;
+    }
+
+    /**
+     * Returns whether a step runs. An elected step that an overdue callback has delayed beyond the end would start work on a follower,
+     * so it is skipped, and with it the revoked steps of a receiver that was never elected.
+     */
+    boolean begin(CallbackStep step, boolean postponed) {
+        return switch (step.kind()) {
+            case ELECTED -> {
+                boolean runs = !cancelled && !(postponed && hasEnded());
+                elected.merge(step.receiver(), runs, Boolean::logicalOr);
+                yield runs;
+            }
+            case REVOKED -> elected.getOrDefault(step.receiver(), true);
+            case OTHER -> true;
+        };
+    }
+}

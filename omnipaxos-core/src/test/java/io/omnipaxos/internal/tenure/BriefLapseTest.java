@@ -1,0 +1,168 @@
+package io.omnipaxos.internal.tenure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.effect.ClockReading;
+import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.concurrent.SerialExecutor;
+import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeadershipListener;
+import io.omnipaxos.leadership.LeaseState;
+import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.leadership.Tenure;
+import io.omnipaxos.node.NodeObserver;
+import io.omnipaxos.node.NodeSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The lease runs out and is renewed before its grantor reports anything. */
+class BriefLapseTest {
+
+    private static final Tenure TENURE = new Tenure(new Ballot(1, 1, 0, 1), 7);
+    private static final long LEASE = 1_000_000_000;
+
+    private final List<String> calls = new ArrayList<>();
+    private final List<Runnable> timers = new ArrayList<>();
+    private final AtomicReference<ClockReading> now = new AtomicReference<>(new ClockReading(0, 0));
+    private final Node node = new Node();
+    private final LocalLeadership leadership = new LocalLeadership("", now::get, node);
+
+    @BeforeEach
+    void electAndLapse() {
+        NodeSettings settings =
+                NodeSettings.defaults("test", 1, new ClusterConfiguration(1, List.of(1L), Quorums.majority(1)));
+        leadership.addListener(node);
+        leadership.start(new LeadershipContext(
+                settings,
+                node,
+                Runnable::run,
+                Runnable::run,
+                new NodeObserver() {},
+                (kind, event) -> {},
+                NodeDirectory.NONE,
+                () -> false));
+        renew();
+        leadership.elected(TENURE);
+        now.set(new ClockReading(LEASE + 1, 1000));
+    }
+
+    static List<Predicate<Leadership>> checks() {
+        return List.of(Leadership::isLeader, each -> each.holdsLease(7), each -> {
+            try {
+                return each.call(token -> true);
+            } catch (NotLeaderException refused) {
+                return false;
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("checks")
+    void anApplicationThatHasSeenItIsElectedAgainOnce(Predicate<Leadership> check) {
+        assertThat(check.test(leadership)).isFalse();
+        assertThat(check.test(leadership)).isFalse();
+
+        renew();
+
+        assertThat(calls).containsExactly("elected 7", "revoked 7", "elected 7");
+    }
+
+    @ParameterizedTest
+    @MethodSource("checks")
+    void theLibrarysOwnChecksHaveNoEffect(Predicate<Leadership> check) {
+        assertThat(QuietChecks.get(() -> check.test(leadership))).isFalse();
+        assertThat(leadership.leader()).isEmpty();
+        assertThat(leadership.leaseState(7)).isEqualTo(LeaseState.SUSPENDED);
+
+        renew();
+
+        assertThat(calls).containsExactly("elected 7");
+    }
+
+    @Test
+    void aLapseThatTheGrantorReportsIsNotReportedTwice() {
+        assertThat(leadership.isLeader()).isFalse();
+        leadership.suspend("not renewed");
+
+        renew();
+
+        assertThat(calls).containsExactly("elected 7", "revoked 7", "elected 7");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void anEarlierTokenHasNoEffect() {
+        assertThat(leadership.holdsLease(6)).isFalse();
+
+        renew();
+
+        assertThat(calls).containsExactly("elected 7");
+    }
+
+    private void renew() {
+        leadership.admissions().publish(new Lease(TENURE.ballot(), 7, now.get(), LEASE));
+        leadership.resume();
+        List<Runnable> due = List.copyOf(timers);
+        timers.clear();
+        due.forEach(Runnable::run);
+    }
+
+    private final class Node implements Grantor, SerialExecutor, LeadershipListener {
+
+        @Override
+        public void elected(Tenure tenure) {
+            calls.add("elected " + tenure.fencingToken());
+        }
+
+        @Override
+        public void revoked(Tenure tenure, String reason) {
+            calls.add("revoked " + tenure.fencingToken());
+        }
+
+        @Override
+        public long pid() {
+            return 1;
+        }
+
+        @Override
+        public Leader knownLeader() {
+            return null;
+        }
+
+        @Override
+        public void endLeadership(long successor, boolean evenIfNobodyFollows) {}
+
+        @Override
+        public void release(Ballot ballot, long successor) {}
+
+        @Override
+        public void execute(Runnable task, Runnable otherwise) {
+            task.run();
+        }
+
+        @Override
+        public Future<?> later(Duration delay, Runnable task) {
+            timers.add(task);
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public void fail(Throwable failure) {
+            throw new AssertionError(failure);
+        }
+    }
+}

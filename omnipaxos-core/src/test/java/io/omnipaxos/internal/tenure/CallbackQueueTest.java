@@ -1,0 +1,205 @@
+package io.omnipaxos.internal.tenure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.internal.tenure.CallbackQueue.Overdue;
+import io.omnipaxos.internal.tenure.CallbackStep.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class CallbackQueueTest {
+
+    private static final int LIMIT = 100;
+    private static final int GRACE = 10;
+
+    private final ExecutorService thread = Executors.newSingleThreadExecutor();
+    private final BlockingQueue<Runnable> ticks = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Void> release = new CompletableFuture<>();
+    private final CallbackQueue queue =
+            new CallbackQueue(thread, ticks::add, Duration.ofSeconds(10), new LeadershipLog(""));
+
+    @AfterEach
+    void close() {
+        release.complete(null);
+        thread.shutdownNow();
+    }
+
+    @Test
+    void aSlowCallbackWithinTheLimitKeepsOrderThreadAndPairing() throws InterruptedException {
+        elect(this::blockInterruptibly);
+        expect("+a", "+b");
+        revoke(() -> {});
+
+        tick(LIMIT - 1);
+        assertThat(queue.overdue()).isEmpty();
+        release.complete(null);
+
+        expectOnly("+c", "-a", "-b", "-c");
+        assertThat(threads).hasSize(1);
+    }
+
+    @Test
+    void anOverdueCallbackIsOnlyReportedWhileTheLeadershipLasts() throws InterruptedException {
+        elect(this::blockInterruptibly);
+        expect("+a", "+b");
+
+        tick(10 * LIMIT);
+
+        assertThat(queue.overdue()).containsExactly(new Overdue("+b", false));
+        release.complete(null);
+        expectOnly("+c");
+        assertThat(queue.overdue()).isEmpty();
+    }
+
+    @Test
+    void theEndInterruptsAnOverdueCallbackAndSkipsThoseBehindIt() throws InterruptedException {
+        elect(this::blockInterruptibly);
+        expect("+a", "+b");
+        tick(LIMIT);
+
+        revoke(() -> {});
+        tick(1);
+
+        expectOnly("interrupted", "-a", "-b");
+        assertThat(threads).hasSize(1);
+        assertThat(queue.overdue()).containsExactly(new Overdue("+b", true));
+        elect(() -> {});
+        expectOnly("+a", "+b", "+c");
+        assertThat(queue.overdue()).isEmpty();
+    }
+
+    @Test
+    void aCallbackThatIgnoresTheInterruptIsRevokedBeforeAndAfterItReturns() throws InterruptedException {
+        abandonElectedCallback();
+
+        release.complete(null);
+
+        expectOnly("-b");
+    }
+
+    @Test
+    void anAbandonedCallbackHoldsBackOnlyItsOwnReceiver() throws InterruptedException {
+        abandonElectedCallback();
+
+        elect(() -> {});
+        revoke(() -> {});
+        elect(() -> {});
+
+        expectOnly("+a", "+c", "-a", "-c", "+a", "+c");
+        release.complete(null);
+        expectOnly("-b", "+b");
+    }
+
+    @Test
+    void anOverdueRevokedCallbackIsOvertakenButNotInterrupted() throws InterruptedException {
+        elect(() -> {});
+        revoke(this::blockInterruptibly);
+        expect("+a", "+b", "+c", "-a", "-b");
+
+        tick(LIMIT + GRACE);
+        elect(() -> {});
+
+        expectOnly("-c", "+a", "+c");
+        release.complete(null);
+        expectOnly("+b");
+    }
+
+    @Test
+    void theEndOfATermDoesNotWaitForACallback() throws InterruptedException {
+        elect(() -> {
+            CallbackQueue.currentTerm().onEnd(() -> calls.add("ended"));
+            CallbackQueue.currentTerm().onDelayedRevocation(() -> calls.add("delayed"));
+            calls.add("blocks");
+            release.join();
+        });
+        expect("+a", "+b", "blocks");
+
+        revoke(() -> {});
+        tick(1);
+
+        assertThat(calls).containsExactly("ended", "delayed");
+    }
+
+    @Test
+    void aCallbackOnAnotherThreadHasTheSameLimit() throws InterruptedException {
+        new Thread(() -> queue.runBetween(
+                        () -> CallbackQueue.continueWith(step(Kind.ELECTED, "b", this::blockInterruptibly))))
+                .start();
+        expect("+b");
+
+        revoke(() -> {});
+        tick(LIMIT);
+
+        expectOnly("interrupted", "-a", "-b", "-c");
+    }
+
+    private void abandonElectedCallback() throws InterruptedException {
+        elect(release::join);
+        expect("+a", "+b");
+        revoke(() -> {});
+        tick(LIMIT + GRACE);
+        expectOnly("-a", "-b");
+    }
+
+    private void elect(Runnable second) {
+        queue.add(steps(Kind.ELECTED, second));
+    }
+
+    private void revoke(Runnable second) {
+        queue.add(steps(Kind.REVOKED, second));
+        queue.endTerm();
+    }
+
+    private List<CallbackStep> steps(Kind kind, Runnable second) {
+        return List.of(step(kind, "a", () -> {}), step(kind, "b", second), step(kind, "c", () -> {}));
+    }
+
+    private CallbackStep step(Kind kind, String receiver, Runnable action) {
+        String call = (kind == Kind.ELECTED ? "+" : "-") + receiver;
+        return new CallbackStep(kind, receiver, call, () -> {
+            threads.add(Thread.currentThread());
+            calls.add(Thread.currentThread().isInterrupted() ? "a leaked interrupt" : call);
+            action.run();
+        });
+    }
+
+    private void blockInterruptibly() {
+        try {
+            release.get();
+        } catch (InterruptedException | ExecutionException interrupted) {
+            calls.add("interrupted");
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void tick(int times) {
+        for (int tick = 0; tick < times; tick++) {
+            ticks.remove().run();
+        }
+    }
+
+    private void expect(String... expected) throws InterruptedException {
+        for (String call : expected) {
+            assertThat(calls.poll(1, TimeUnit.MINUTES)).isEqualTo(call);
+        }
+    }
+
+    private void expectOnly(String... expected) throws InterruptedException {
+        expect(expected);
+        queue.add(List.of(CallbackStep.internal(() -> calls.add("idle"))));
+        expect("idle");
+    }
+}
