@@ -247,6 +247,15 @@ groups:
           summary: A lock of {{ $labels.job }} is {{ $labels.reason }}, and has been taken for {{ $value | humanizeDuration }}
           description: Other callers do not get its key. The live view and the endpoint's overview name it, and the action release-lock frees it.
 
+      - alert: OmniPaxosTaskUnhealthy
+        expr: increase(omnipaxos_task_failures_total[3m]) > 2 or omnipaxos_task_stuck > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Leader task {{ $labels.task }} on {{ $labels.instance }} keeps failing or does not stop
+          description: The log of that node has its exception or its stack.
+
       - alert: OmniPaxosSnapshotFailed
         expr: increase(omnipaxos_snapshots_total{outcome="failed"}[1h]) > 0
         labels:

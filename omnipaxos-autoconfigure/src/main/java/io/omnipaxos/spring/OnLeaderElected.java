@@ -17,7 +17,12 @@ import org.springframework.aot.hint.annotation.Reflective;
  * {@link org.springframework.core.annotation.Order}. An exception is logged and has no other effect. Only singletons
  * can have callbacks.
  *
- * <p>Elected and revoked callbacks strictly alternate. The callback thread waits for a {@code suspend} function to
+ * <p>The method should return promptly. Use {@link WhileLeader} for work that lasts as long as the leadership, instead of a loop or a
+ * thread of your own: a leadership that resumes after a pause calls this method again with the same token. A call that has run for
+ * {@code omnipaxos.callback.revoke-timeout} is reported, and is interrupted when the leadership ends. If it ignores that, the
+ * {@link OnLeaderRevoked} methods of its bean are called on another thread, and again after it has returned.
+ *
+ * <p>Otherwise, elected and revoked callbacks strictly alternate. The callback thread waits for a {@code suspend} function to
  * complete. A bean that is initialized again on the leader, as Spring Cloud's refresh does with
  * {@code @ConfigurationProperties} beans, is revoked and then elected again. Without an {@link OnLeaderRevoked} method,
  * it is elected only once for each leadership.

@@ -368,6 +368,28 @@ class SpringIntegrationTests {
     }
 
     @Test
+    void aCandidateThatIgnoresItsInterruptIsStillRevoked() {
+        CompletableFuture<Boolean> revoked = new CompletableFuture<>();
+        Recorder looping = new Recorder(1, new AbstractCandidate("id", "looping") {
+            @Override
+            public void onGranted(Context context) {
+                revoked.join();
+            }
+
+            @Override
+            public void onRevoked(Context context) {
+                revoked.complete(true);
+            }
+        });
+        looping.initiator.start();
+        await().until(looping.initiator.getContext()::isLeader);
+
+        looping.initiator.getContext().yield();
+
+        looping.awaitEvents(REVOKED, REVOKED, GRANTED);
+    }
+
+    @Test
     void anInitiatorThatIsNotRunningIsNoCandidateInATest() {
         Applications.withTestLeadership(Manual.class).run(context -> {
             TestLeadership leadership = context.getBean(TestLeadership.class);

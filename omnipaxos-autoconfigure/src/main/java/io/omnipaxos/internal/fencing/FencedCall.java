@@ -203,14 +203,18 @@ final class FencedCall {
         if (database != null && grant.run != null && (grant.run.isRecorded() || !succeeded)) {
             database.deleteOldTimes(grant, grant.run);
         }
-        if (succeeded
-                && !grant.hasTransactions()
-                && method.hasWarned().compareAndSet(false, true)
-                && AutoCommitWrites.occurIn(method)) {
+        if (succeeded && !grant.hasTransactions()) {
+            warnOfAutoCommit(method, "has run without a transaction, and its code writes outside one");
+        }
+    }
+
+    static void warnOfAutoCommit(FencedMethod method, String finding) {
+        if (method.hasWarned().compareAndSet(false, true) && AutoCommitWrites.occurIn(method)) {
             LOGGER.warn(
-                    "The fenced method {} has run without a transaction, and its code writes outside one. Such statements are not"
+                    "The fenced method {} {}. Such statements are not"
                             + " fenced: give each unit of work a transaction, with @Transactional or a TransactionTemplate",
-                    method);
+                    method,
+                    finding);
         }
     }
 }

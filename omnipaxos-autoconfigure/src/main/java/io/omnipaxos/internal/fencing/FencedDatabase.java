@@ -211,7 +211,7 @@ final class FencedDatabase {
     }
 
     private Fence raise(Grant grant, JdbcRows table) throws SQLException {
-        if (grant.run != null) {
+        if (grant.blocksSuccessor) {
             sessionNames.prepare(table);
         }
         FenceRows rows = new NonBlockingRows(table, grant, lockedRows);

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.RunOnce;
+import io.omnipaxos.spring.WhileLeader;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -20,7 +21,7 @@ import org.springframework.util.ClassUtils;
 /**
  * What the annotations of a guarded method say about fencing.
  *
- * @param asLeader whether {@code @LeaderOnly} asks for it. The class's annotation counts too, so that no method loses it by accident
+ * @param asLeader whether {@code @LeaderOnly} or {@code @WhileLeader} asks for it. The class's annotation counts too, so that no method loses it by accident
  * @param withLock whether {@code @Exclusive} or {@code @RunOnce} asks for it
  * @param keyedJob the job whose handler this stands for, or null. Its options take the place of the annotations
  * @param isTransactionalHandler whether that job calls the handler in a transaction
@@ -59,7 +60,9 @@ record FencedMethod(
                     method -> new FencedMethod(
                             type,
                             method,
-                            isFenced(method, LeaderOnly.class) || isFenced(type, LeaderOnly.class),
+                            isFenced(method, LeaderOnly.class)
+                                    || isFenced(type, LeaderOnly.class)
+                                    || isFenced(method, WhileLeader.class),
                             isFenced(method, Exclusive.class) || isFenced(method, RunOnce.class),
                             null,
                             false,

@@ -132,7 +132,7 @@ final class FencedTransaction {
         tag();
         Grant first = fences.get(0).grant();
         try {
-            if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().run != null)) {
+            if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
                 database()
                         .sessionNames()
                         .add(rows(first), fences.stream().map(Fence::mark).toList());

@@ -26,6 +26,7 @@ public final class Fencing {
     private final @Nullable FencingSettings settings;
     private final @Nullable TransactionManagers managers;
 
+    private volatile boolean hasTasks;
     private volatile Runnable onUse = () -> {};
 
     private Fencing() {
@@ -88,12 +89,31 @@ public final class Fencing {
         if (!applies(method, method.asLeader()) || settings == null) {
             return invocation.proceed();
         }
+        return FencedCall.proceed(invocation::proceed, method, grant(settings, name, leadership, token, run));
+    }
+
+    /** Continues the admitted call of a leader task, which has no guard and no transaction around it. */
+    public @Nullable Object proceedAsTask(
+            Class<?> type, Method task, String name, Leadership leadership, long token, Continuation call)
+            throws Throwable {
+        FencedMethod method = FencedMethod.of(type, task);
+        TransactionManagers known = managers;
+        if (!applies(method, method.asLeader()) || settings == null || known == null) {
+            return call.proceed();
+        }
+        Grant grant = grant(settings, name, leadership, token, null);
+        grant.blocksSuccessor = true;
+        return FencedCall.proceed(() -> FencedCall.proceedToMethod(call, method, known), method, grant);
+    }
+
+    private Grant grant(
+            FencingSettings settings, String name, Leadership leadership, long token, @Nullable JobRun run) {
         Resource resource =
                 Resource.of(settings.clusterId(), name.isEmpty() ? Resource.Kind.LEADER : Resource.Kind.NAME, name);
-        return FencedCall.proceed(
-                invocation::proceed,
-                method,
-                new Grant(settings, resource, token, () -> leadership.leaseState(token), run));
+        Grant grant = new Grant(settings, resource, token, () -> leadership.leaseState(token), run);
+        // Any method of the leadership may be the first to raise its row.
+        grant.endsFormerTransactions = run != null || hasTasks;
+        return grant;
     }
 
     /** Continues an exclusive call that has its lock, outside its transaction. */
@@ -194,6 +214,16 @@ public final class Fencing {
             return method.isExplicit() ? List.of(withoutJdbc(method)) : List.of();
         }
         return applies(method, method.isExplicit()) ? managers.check(method, reactive) : List.of();
+    }
+
+    /** As {@link #check}. A task does not return, so the warning that follows the call of another method is due now. */
+    public List<StartupFault> checkTask(Class<?> type, Method task) {
+        FencedMethod method = FencedMethod.of(type, task);
+        if (managers != null && applies(method, method.isExplicit())) {
+            hasTasks = true;
+            FencedCall.warnOfAutoCommit(method, "writes outside a transaction");
+        }
+        return check(type, task, false);
     }
 
     private static StartupFault withoutJdbc(FencedMethod method) {

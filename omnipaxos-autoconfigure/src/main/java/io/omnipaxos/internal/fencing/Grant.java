@@ -41,6 +41,12 @@ final class Grant {
     /** Whether nothing needs the lock once the transaction around its method has ended. */
     volatile BooleanSupplier endsWithTransaction = () -> false;
 
+    /** Whether a successor repeats this work and needs the rows that it has locked, as with a run or a leader task. */
+    volatile boolean blocksSuccessor;
+
+    /** Whether the former holder of the resource may have left such work in an open transaction. */
+    volatile boolean endsFormerTransactions;
+
     private final Supplier<LeaseState> lease;
     private volatile boolean released;
     private volatile boolean freeing;
@@ -53,6 +59,8 @@ final class Grant {
         this.token = token;
         this.lease = lease;
         this.run = run;
+        this.blocksSuccessor = run != null;
+        this.endsFormerTransactions = run != null;
     }
 
     /** Returns the grants of the calling thread's work. A task's own acquisition of a lock replaces one that it has inherited. */

@@ -69,8 +69,8 @@ record NonBlockingRows(JdbcRows rows, Grant grant, LockedRows locks) implements 
             throw new LockedException(expected, rows.dialect());
         }
         boolean isReplaced = rows.replace(resource, expected, mark);
-        // A rerun needs the rows that the earlier run has locked.
-        if (isReplaced && grant.run != null) {
+        // A rerun or a leader task needs the rows that its predecessor has locked.
+        if (isReplaced && grant.endsFormerTransactions) {
             endTransactionsOf(expected);
         }
         return isReplaced;

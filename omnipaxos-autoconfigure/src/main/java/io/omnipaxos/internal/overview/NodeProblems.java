@@ -70,16 +70,16 @@ final class NodeProblems {
     }
 
     static Problem ofComponent(ComponentProblem component, Node self) {
-        int failures = component.failures();
-        Problem problem = failures == 0
-                ? Problem.of(Kind.LISTENER_STOPPED, Severity.WARNING, component.description() + " is stopped", null)
-                : Problem.of(
-                        Kind.LISTENER_FAILED,
-                        Severity.ERROR,
-                        component.description() + " has failed"
-                                + (failures == 1 ? "" : " " + failures + " times in a row")
-                                + ". The log of this node has the cause",
-                        null);
+        String message = component.message();
+        Problem problem =
+                switch (component.kind()) {
+                    case FAILED_COMPONENT -> Problem.of(Kind.LISTENER_FAILED, Severity.ERROR, message, null);
+                    case STOPPED_COMPONENT -> Problem.of(Kind.LISTENER_STOPPED, Severity.WARNING, message, null);
+                    case FAILING_TASK -> Problem.of(Kind.TASK_FAILING, Severity.ERROR, message, null);
+                    case STUCK_TASK -> Problem.of(Kind.TASK_STUCK, Severity.ERROR, message, null);
+                    case BLOCKING_CALLBACK -> Problem.of(Kind.CALLBACK_OVERDUE, Severity.ERROR, message, null);
+                    case INTERRUPTED_CALLBACK -> Problem.of(Kind.CALLBACK_OVERDUE, Severity.WARNING, message, null);
+                };
         return problem.onNode(self);
     }
 }

@@ -7,6 +7,7 @@ import io.omnipaxos.internal.jobs.report.JobRow;
 import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.internal.once.RunOnceRecords;
 import io.omnipaxos.internal.overview.Nodes.Member;
+import io.omnipaxos.internal.tasks.TaskStatus;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Overview {
 
     private static final int MAX_PROBLEMS = 50;
+    private static final int MAX_TASKS = 200;
 
     /**
      * What the overview reads.
@@ -48,6 +50,7 @@ public final class Overview {
             @Nullable ScheduledJobs jobs,
             RunOnceRecords runOnce,
             Supplier<List<ComponentProblem>> components,
+            Supplier<List<TaskStatus>> tasks,
             boolean writable,
             Clock clock) {}
 
@@ -58,6 +61,7 @@ public final class Overview {
      * @param problemCount the number of all problems, of which the list has at most 50
      * @param recordsRuns whether this node keeps run records, without which it knows nothing about jobs
      * @param unrecordedOn the other nodes that run jobs without a record, whose failures this node cannot see
+     * @param tasks the first 200 leader tasks, with their state on this node
      */
     @StableJson
     record Summary(
@@ -72,7 +76,29 @@ public final class Overview {
             int problemCount,
             boolean recordsRuns,
             List<Node> unrecordedOn,
-            Counts counts) {}
+            Counts counts,
+            List<Task> tasks) {}
+
+    /** @param leadership null for the cluster's leadership */
+    @StableJson
+    record Task(
+            String id,
+            @Nullable String leadership,
+            String state,
+            @Nullable Long fencingToken,
+            int failures,
+            @Nullable String lastFailure) {
+
+        static Task of(TaskStatus task) {
+            return new Task(
+                    task.id(),
+                    task.name().isEmpty() ? null : task.name(),
+                    task.state().name(),
+                    task.fencingToken(),
+                    task.failures(),
+                    task.lastFailure());
+        }
+    }
 
     @StableJson
     record Counts(int jobs, int keys, int names, int locks, int runOnce) {}
@@ -187,6 +213,7 @@ public final class Overview {
                                 .sum(),
                         names.count(),
                         session.clusterLocks(),
-                        runOnce.count()));
+                        runOnce.count()),
+                sources.tasks().get().stream().limit(MAX_TASKS).map(Task::of).toList());
     }
 }

@@ -50,6 +50,9 @@ record Problem(
     enum Kind {
         CLUSTER,
         NAME_VACANT,
+        CALLBACK_OVERDUE,
+        TASK_STUCK,
+        TASK_FAILING,
         JOB_FAILED,
         JOB_HUNG,
         JOB_OVERDUE,

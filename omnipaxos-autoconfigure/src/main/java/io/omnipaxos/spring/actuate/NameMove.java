@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.actuate;
 
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -52,7 +53,7 @@ record NameMove(long pid, Leaderships leaderships, AdvertisedUrls urls, String n
     }
 
     private Leadership requireHeld() throws ActionRefusedException {
-        Leadership held = leaderships.find(name).filter(Leadership::isLeader).orElse(null);
+        Leadership held = leaderships.find(name).filter(QuietChecks::isLeader).orElse(null);
         if (held != null) {
             return held;
         }

@@ -4,6 +4,7 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.once.RunOnceRecords;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -255,7 +256,7 @@ final class NodeActions {
 
     private NodeStatus requireLeader() throws ActionRefusedException {
         NodeStatus node = requireStarted();
-        if (leadership.isLeader()) {
+        if (QuietChecks.isLeader(leadership)) {
             return node;
         }
         Leader leader = leadership.leader().orElse(null);

@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.node.OverdueCallbacks;
+import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.callback.CallbackPostProcessor;
@@ -47,6 +49,20 @@ class CallbackConfiguration {
                 latecomers,
                 SingletonSupplier.of(() -> omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED)),
                 omniPaxosLeadershipScope);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnMissingBean
+    static LeaderTasks omniPaxosLeaderTasks() {
+        return new LeaderTasks();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnMissingBean
+    static OverdueCallbacks omniPaxosOverdueCallbacks() {
+        return new OverdueCallbacks();
     }
 
     @Bean

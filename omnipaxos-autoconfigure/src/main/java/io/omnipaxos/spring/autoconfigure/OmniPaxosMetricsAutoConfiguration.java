@@ -2,6 +2,8 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.tasks.LeaderTasks;
+import io.omnipaxos.internal.tasks.TaskMeters;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.metrics.CoordinationMeters;
 import io.omnipaxos.spring.metrics.JobMeters;
@@ -44,6 +46,13 @@ public final class OmniPaxosMetricsAutoConfiguration {
     NodeMeters omniPaxosNodeMeters(
             MeterRegistry registry, RestartableNode omniPaxosNode, LeaderOnlyCalls omniPaxosLeaderOnlyCalls) {
         return new NodeMeters(registry, omniPaxosNode::status, omniPaxosLeaderOnlyCalls);
+    }
+
+    @Bean
+    @ConditionalOnBean(LeaderTasks.class)
+    @ConditionalOnMissingBean
+    TaskMeters omniPaxosTaskMeters(MeterRegistry registry, LeaderTasks omniPaxosLeaderTasks) {
+        return new TaskMeters(registry, omniPaxosLeaderTasks);
     }
 
     @Bean

@@ -646,6 +646,7 @@ public record OmniPaxosProperties(
      * Leadership callbacks.
      *
      * @param revokeTimeout How long the successor waits for the OnLeaderRevoked callbacks of the outgoing leader.
+     *     An OnLeaderElected callback that has run for this long is interrupted when the leadership ends.
      */
     public record Callback(@DefaultValue("10s") Duration revokeTimeout) {}
 

@@ -6,6 +6,7 @@ import io.omnipaxos.internal.once.RunOnceRecords;
 import io.omnipaxos.internal.overview.Overview;
 import io.omnipaxos.internal.overview.OverviewHints;
 import io.omnipaxos.internal.overview.StuckLocks;
+import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
@@ -44,6 +45,7 @@ class OverviewConfiguration {
             Coordinator omniPaxosCoordinator,
             StuckLocks omniPaxosStuckLocks,
             RunOnceRecords omniPaxosRunOnceRecords,
+            LeaderTasks omniPaxosLeaderTasks,
             ObjectProvider<ScheduledJobs> omniPaxosScheduledJobs,
             ObjectProvider<LeaderLifecycles> omniPaxosLeaderLifecycles,
             ObjectProvider<Overview.WriteAccess> omniPaxosWriteAccess) {
@@ -59,6 +61,7 @@ class OverviewConfiguration {
                 omniPaxosScheduledJobs.getIfAvailable(),
                 omniPaxosRunOnceRecords,
                 lifecycles == null ? List::of : lifecycles::problems,
+                omniPaxosLeaderTasks::status,
                 access != null && access.permitted(),
                 Clock.systemUTC()));
     }

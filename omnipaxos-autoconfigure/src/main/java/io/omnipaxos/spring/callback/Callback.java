@@ -20,9 +20,9 @@ import org.springframework.util.ReflectionUtils;
  * @param receiver the bean, or what is behind its proxy where the proxy does not have the method
  * @param name the unresolved {@code name} attribute
  */
-record Callback(CallbackKind kind, Object receiver, Method method, int order, String name) {
+record Callback(CallbackKind kind, String beanName, Object receiver, Method method, int order, String name) {
 
-    static Callback of(CallbackKind kind, Object bean, Method method) {
+    static Callback of(CallbackKind kind, String beanName, Object bean, Method method) {
         int order = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
                 .get(Order.class)
                 .getValue("value", Integer.class)
@@ -34,8 +34,8 @@ record Callback(CallbackKind kind, Object receiver, Method method, int order, St
                 && !Modifier.isFinal(modifiers)
                 && (!isPackagePrivate || isInPackageOf(method, bean));
         return isOverridable && exposed.getDeclaringClass().isInstance(bean)
-                ? new Callback(kind, bean, accessible(exposed), order, kind.nameOn(method))
-                : new Callback(kind, targetOf(bean), accessible(method), order, kind.nameOn(method));
+                ? new Callback(kind, beanName, bean, accessible(exposed), order, kind.nameOn(method))
+                : new Callback(kind, beanName, targetOf(bean), accessible(method), order, kind.nameOn(method));
     }
 
     /** A proxy is in the package of the class that it extends. */

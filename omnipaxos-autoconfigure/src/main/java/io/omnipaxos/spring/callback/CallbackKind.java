@@ -1,11 +1,13 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.tenure.CallbackStep;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.spring.OnLeaderChanged;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
+import io.omnipaxos.spring.WhileLeader;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -19,7 +21,8 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 enum CallbackKind {
     ELECTED(OnLeaderElected.class, Tenure.class),
     REVOKED(OnLeaderRevoked.class, Tenure.class),
-    CHANGED(OnLeaderChanged.class, LeaderChange.class);
+    CHANGED(OnLeaderChanged.class, LeaderChange.class),
+    TASK(WhileLeader.class, Tenure.class);
 
     private final Class<? extends Annotation> annotation;
     private final Class<?> fact;
@@ -45,6 +48,14 @@ enum CallbackKind {
 
     boolean accepts(Class<?> parameter) {
         return parameter == Leadership.class || parameter == fact;
+    }
+
+    CallbackStep.Kind step() {
+        return switch (this) {
+            case ELECTED -> CallbackStep.Kind.ELECTED;
+            case REVOKED -> CallbackStep.Kind.REVOKED;
+            case CHANGED, TASK -> CallbackStep.Kind.OTHER;
+        };
     }
 
     String observedName() {

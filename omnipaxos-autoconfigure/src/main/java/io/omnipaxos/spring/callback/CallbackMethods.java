@@ -43,6 +43,10 @@ record CallbackMethods(Class<?> type, Map<Method, List<CallbackKind>> kinds) {
         return kinds.isEmpty();
     }
 
+    boolean hasTasks() {
+        return kinds.values().stream().anyMatch(ofMethod -> ofMethod.contains(CallbackKind.TASK));
+    }
+
     /** The parameters that nobody can fill. */
     List<StartupFault> faults() {
         List<StartupFault> faults = new ArrayList<>();

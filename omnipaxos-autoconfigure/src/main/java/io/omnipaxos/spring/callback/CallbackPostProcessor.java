@@ -1,5 +1,8 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.fencing.Fencing;
+import io.omnipaxos.internal.node.OverdueCallbacks;
+import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.TestOverrides;
@@ -80,7 +83,10 @@ public final class CallbackPostProcessor
     @Override
     public void afterSingletonsInstantiated() {
         findMissed();
-        registry.get().prepare();
+        registry.get()
+                .prepare(beanFactory().getBeanProvider(OverdueCallbacks.class, false).stream()
+                        .findFirst()
+                        .orElseGet(OverdueCallbacks::new));
         List<List<Callback>> all;
         synchronized (this) {
             all = found == null ? List.of() : found;
@@ -93,7 +99,18 @@ public final class CallbackPostProcessor
         LeadershipNames names = new LeadershipNames(beanFactory());
         ofBean.stream()
                 .collect(Collectors.groupingBy(callback -> names.require(callback.name(), callback.toString())))
-                .forEach((name, callbacks) -> registry.get().of(name).register(callbacks));
+                .forEach((name, callbacks) -> register(registry.get().of(name), callbacks));
+    }
+
+    private void register(LeadershipCallbacks ofLeadership, List<Callback> callbacks) {
+        for (Callback callback : callbacks) {
+            if (callback.kind() == CallbackKind.TASK) {
+                ofLeadership
+                        .tasks()
+                        .declare(callback, beanFactory().getBean(LeaderTasks.class), Fencing.of(beanFactory()));
+            }
+        }
+        ofLeadership.register(callbacks);
     }
 
     /**
@@ -170,7 +187,8 @@ public final class CallbackPostProcessor
         }
         List<Callback> callbacks = new ArrayList<>();
         methods.kinds()
-                .forEach((method, kinds) -> kinds.forEach(kind -> callbacks.add(Callback.of(kind, bean, method))));
+                .forEach((method, kinds) ->
+                        kinds.forEach(kind -> callbacks.add(Callback.of(kind, beanName, bean, method))));
         return callbacks;
     }
 

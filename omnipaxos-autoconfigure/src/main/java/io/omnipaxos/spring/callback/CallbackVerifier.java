@@ -43,6 +43,9 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
             faults.addAll(methods.declare(names));
             if (!methods.isEmpty() && !beanFactory.isSingleton(beanName)) {
                 faults.add(methods.scopeFault(beanName));
+            } else if (methods.hasTasks() && faults.isEmpty()) {
+                // A lazy bean that nothing else uses would never run its task.
+                beanFactory.getBean(beanName);
             }
         });
         for (String beanName : beanFactory.getBeanDefinitionNames()) {

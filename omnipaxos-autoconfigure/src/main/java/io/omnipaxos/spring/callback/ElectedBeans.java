@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The beans that were notified of a leadership and not yet of its end. A destroyed bean is remembered for as long as it
- * is reachable, because the same instance may be initialized again. Not thread-safe.
+ * is reachable, because the same instance may be initialized again. Thread-safe.
  */
 final class ElectedBeans {
 
@@ -17,7 +17,7 @@ final class ElectedBeans {
     private final List<Elected> elected = new ArrayList<>();
 
     /** Records the call of an elected or revoked callback. */
-    void called(Callback callback, Tenure tenure) {
+    synchronized void called(Callback callback, Tenure tenure) {
         elected.removeIf(entry -> entry.bean().refersTo(null) || entry.bean().refersTo(callback.target()));
         if (callback.kind() == CallbackKind.ELECTED) {
             elected.add(new Elected(new WeakReference<>(callback.target()), tenure));
@@ -25,8 +25,7 @@ final class ElectedBeans {
     }
 
     /** The leadership that the bean of this callback considers current, or null. */
-    @Nullable
-    Tenure tenureOf(Callback callback) {
+    synchronized @Nullable Tenure tenureOf(Callback callback) {
         return elected.stream()
                 .filter(entry -> entry.bean().refersTo(callback.target()))
                 .map(Elected::tenure)

@@ -1,5 +1,8 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.node.OverdueCallbacks;
+import io.omnipaxos.internal.tenure.CallbackQueue;
+import io.omnipaxos.internal.tenure.CallbackStep;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
@@ -35,7 +38,8 @@ import org.springframework.context.ApplicationEventPublisher;
  * Calls the callbacks one by one, each on its own, and then publishes the application event.
  *
  * <p>The node calls in on its thread for callbacks. The callbacks of a bean made later catch up on a thread of their
- * own, as the thread that makes the bean must not wait for other callbacks. Only these threads take turns.
+ * own, as the thread that makes the bean must not wait for other callbacks. Each call is a step of the node's
+ * {@link CallbackQueue}, which makes these threads take turns and limits each call.
  *
  * <p>The bean dispatches for the cluster's leadership, and holds one further instance for each name.
  */
@@ -57,10 +61,13 @@ public final class LeadershipCallbacks implements LeadershipListener {
     private final AtomicReference<Runnable> gate;
     private final SuspendableListener dispatcher;
 
-    /** Held while callbacks run, by the threads that run them and by no other. */
+    private final CallbackTasks tasks;
+    private final AtomicReference<OverdueCallbacks> overdue;
+    private volatile @Nullable CallbackQueue queue;
+
+    /** Keeps the callbacks in turn if the caller has no queue. */
     private final ReentrantLock turn = new ReentrantLock(true);
 
-    /** Guarded by {@link #turn}. */
     private final ElectedBeans electedBeans = new ElectedBeans();
 
     /** Guards the fields below; held for moments only. */
@@ -74,6 +81,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
     private @Nullable Tenure tenure;
     private @Nullable LeaderChange change;
     private boolean hasDispatched;
+    private long lastToken;
 
     private final AtomicReference<BiConsumer<String, Throwable>> failureListener;
 
@@ -97,6 +105,8 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.activities = activities;
         this.scope = scope;
         this.name = "";
+        this.tasks = new CallbackTasks(name);
+        this.overdue = new AtomicReference<>(new OverdueCallbacks());
         this.failures = new LongAdder();
         this.suspended = new AtomicBoolean();
         this.gate = new AtomicReference<>(() -> {});
@@ -111,6 +121,8 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.latecomers = unnamed.latecomers;
         this.activities = unnamed.activities;
         this.name = name;
+        this.tasks = new CallbackTasks(name);
+        this.overdue = unnamed.overdue;
         this.failures = unnamed.failures;
         this.suspended = unnamed.suspended;
         this.gate = unnamed.gate;
@@ -127,6 +139,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     @Override
     public void elected(Tenure tenure) {
+        joinQueue();
         dispatcher.elected(tenure);
     }
 
@@ -142,6 +155,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     @Override
     public void changed(LeaderChange change) {
+        joinQueue();
         dispatcher.changed(change);
     }
 
@@ -156,7 +170,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
             if (suspend) {
                 each.dispatcher.discardChange();
             } else {
-                each.dispatcher.resume(latecomers);
+                each.dispatcher.resume(each::runLate);
             }
         });
     }
@@ -171,14 +185,41 @@ public final class LeadershipCallbacks implements LeadershipListener {
         gate.set(action);
     }
 
+    /** Remembers the queue through which the node calls in. */
+    private void joinQueue() {
+        CallbackQueue current = CallbackQueue.current();
+        if (current != null) {
+            queue = current;
+            Objects.requireNonNull(overdue.get()).watch(name, current);
+        }
+    }
+
+    /** Runs callbacks that the node does not cause on a thread of their own, under the same limits. */
+    private void runLate(Runnable action) {
+        latecomers.execute(() -> {
+            CallbackQueue known = queue;
+            if (known == null || known.equals(CallbackQueue.current())) {
+                action.run();
+            } else {
+                known.runBetween(action);
+            }
+        });
+    }
+
     private final class Dispatcher implements LeadershipListener {
 
         @Override
         public void elected(Tenure begun) {
-            Objects.requireNonNull(gate.get()).run();
-            Object event = name.isEmpty() ? new LeaderElectedEvent(begun) : new NamedLeaderElectedEvent(name, begun);
-            scope.begin(begun);
-            scope.within(begun, () -> dispatch(CallbackKind.ELECTED, begun, event, () -> tenure = begun));
+            afterGate(() -> {
+                Object event =
+                        name.isEmpty() ? new LeaderElectedEvent(begun) : new NamedLeaderElectedEvent(name, begun);
+                scope.begin(begun);
+                logIfResumed(begun);
+                // Keeps the revoked event from being skipped with this one: a listener may stop what a callback has
+                // started.
+                CallbackQueue.continueWith(new CallbackStep(CallbackStep.Kind.ELECTED, events, null, () -> {}));
+                dispatch(CallbackKind.ELECTED, begun, event, () -> tenure = begun);
+            });
         }
 
         @Override
@@ -186,20 +227,59 @@ public final class LeadershipCallbacks implements LeadershipListener {
             Object event = name.isEmpty()
                     ? new LeaderRevokedEvent(over, reason)
                     : new NamedLeaderRevokedEvent(name, over, reason);
+            tasks.stop();
             scope.revoke(over);
-            scope.within(over, () -> dispatch(CallbackKind.REVOKED, over, event, () -> tenure = null));
+            dispatch(CallbackKind.REVOKED, over, event, () -> tenure = null);
         }
 
         @Override
         public void changed(LeaderChange latest) {
-            Objects.requireNonNull(gate.get()).run();
             Object event = name.isEmpty() ? new LeaderChangedEvent(latest) : new NamedLeaderChangedEvent(name, latest);
-            dispatch(CallbackKind.CHANGED, latest, event, () -> change = latest);
+            afterGate(() -> dispatch(CallbackKind.CHANGED, latest, event, () -> change = latest));
+        }
+
+        /** The gate has its own limit. */
+        private void afterGate(Runnable action) {
+            CallbackQueue.continueWith(CallbackStep.internal(() -> {
+                Objects.requireNonNull(gate.get()).run();
+                action.run();
+            }));
         }
     }
 
+    /** A worker that polls its token does not end at a lapse that it has not seen, and the next callback starts another. */
+    private void logIfResumed(Tenure begun) {
+        List<Callback> unrevoked;
+        synchronized (monitor) {
+            boolean resumed = lastToken == begun.fencingToken();
+            lastToken = begun.fencingToken();
+            if (!resumed || (callbacks.isEmpty() && !name.isEmpty())) {
+                return;
+            }
+            unrevoked = callbacks.stream()
+                    .filter(each -> each.kind() == CallbackKind.ELECTED && begun.equals(electedBeans.tenureOf(each)))
+                    .toList();
+        }
+        String subject = name.isEmpty() ? "The leadership" : "Leadership '" + name + "'";
+        if (unrevoked.isEmpty()) {
+            LOGGER.info("{} has resumed with the same fencing token {}", subject, begun.fencingToken());
+        } else {
+            LOGGER.warn(
+                    "{} has resumed with the same fencing token {}, so {} is called again. A thread that its earlier call"
+                            + " started may still be running: use @WhileLeader for such work, or stop it in @OnLeaderRevoked",
+                    subject,
+                    begun.fencingToken(),
+                    unrevoked);
+        }
+    }
+
+    CallbackTasks tasks() {
+        return tasks;
+    }
+
     /** Looks up what callbacks need, so that none does on its thread, where others may be making beans. */
-    void prepare() {
+    void prepare(OverdueCallbacks report) {
+        overdue.set(report);
         Objects.requireNonNull(leadership.get());
         Objects.requireNonNull(activities.get());
         scope.prepare();
@@ -237,15 +317,16 @@ public final class LeadershipCallbacks implements LeadershipListener {
             }
             late.add(ofBean);
         }
-        latecomers.execute(() -> catchUp(ofBean));
+        runLate(() -> catchUp(ofBean));
     }
 
-    /** Takes the callbacks of a bean back: it is destroyed. Never waits for a callback, nor for one that runs. */
+    /** Takes the callbacks of a bean back: it is destroyed. Waits for its tasks, but never for a callback. */
     void unregister(Object bean) {
         synchronized (monitor) {
             callbacks.removeIf(callback -> callback.isOf(bean));
             late.removeIf(ofBean -> ofBean.get(0).isOf(bean));
         }
+        tasks.release(bean);
         named.values().forEach(each -> each.unregister(bean));
     }
 
@@ -262,19 +343,18 @@ public final class LeadershipCallbacks implements LeadershipListener {
                 presentTenure = tenure;
                 presentChange = change;
             }
-            revokeIfElected(ofBean);
-            boolean isUpToDate = Objects.equals(presentTenure, electedBeans.tenureOf(ofBean.get(0)));
+            boolean isUpToDate =
+                    !revokeIfElected(ofBean) && Objects.equals(presentTenure, electedBeans.tenureOf(ofBean.get(0)));
             for (Callback callback : inOrder(ofBean.stream())) {
                 Object present =
                         switch (callback.kind()) {
                             case ELECTED -> isUpToDate ? null : presentTenure;
+                            case TASK -> presentTenure;
                             case CHANGED -> presentChange;
                             case REVOKED -> null;
                         };
-                if (present instanceof Tenure presentLeadership) {
-                    scope.within(presentLeadership, () -> call(callback, presentLeadership));
-                } else if (present != null) {
-                    call(callback, present);
+                if (present != null) {
+                    schedule(callback, present);
                 }
             }
         } finally {
@@ -282,27 +362,52 @@ public final class LeadershipCallbacks implements LeadershipListener {
         }
     }
 
-    /** A bean that is initialized again may still run what it started before it was destroyed. */
-    private void revokeIfElected(List<Callback> ofBean) {
+    /** A bean that is initialized again may still run what it started before it was destroyed. Returns whether it is revoked. */
+    private boolean revokeIfElected(List<Callback> ofBean) {
         Tenure previous = electedBeans.tenureOf(ofBean.get(0));
-        if (previous != null) {
-            inOrder(ofBean.stream().filter(callback -> callback.kind() == CallbackKind.REVOKED))
-                    .forEach(callback -> scope.within(previous, () -> call(callback, previous)));
+        if (previous == null) {
+            return false;
         }
+        List<Callback> revoked = inOrder(ofBean.stream().filter(callback -> callback.kind() == CallbackKind.REVOKED));
+        revoked.forEach(callback -> schedule(callback, previous));
+        return !revoked.isEmpty();
     }
 
     private void dispatch(CallbackKind kind, Object fact, Object event, Runnable remember) {
         turn.lock();
         try {
-            for (Callback callback : remembering(remember, kind)) {
-                if (isRegistered(callback)) {
-                    call(callback, fact);
-                }
-            }
-            isolated("A listener of " + event.getClass().getSimpleName(), () -> events.publishEvent(event));
+            remembering(remember, kind).forEach(callback -> schedule(callback, fact));
+            String listener = "A listener of " + event.getClass().getSimpleName();
+            CallbackQueue.continueWith(new CallbackStep(
+                    kind.step(),
+                    events,
+                    listener,
+                    inScope(fact, () -> isolated(listener, () -> events.publishEvent(event)))));
         } finally {
             turn.unlock();
         }
+    }
+
+    private void schedule(Callback callback, Object fact) {
+        CallbackQueue.continueWith(new CallbackStep(
+                callback.kind().step(), callback.target(), callback.toString(), inScope(fact, () -> {
+                    if (callback.kind() == CallbackKind.TASK) {
+                        tasks.start(callback, leadership.get(), (Tenure) fact);
+                    } else if (isRegistered(callback)) {
+                        call(callback, fact);
+                    }
+                })));
+    }
+
+    /** The steps that the action adds have the same scope, such as the starts of lifecycle beans. */
+    private Runnable inScope(Object fact, Runnable action) {
+        if (!(fact instanceof Tenure of)) {
+            return action;
+        }
+        return () -> {
+            scope.within(of, action);
+            CallbackQueue.decorateContinuations(next -> inScope(of, next));
+        };
     }
 
     /** Its bean may have been destroyed while another callback ran. */
@@ -316,12 +421,26 @@ public final class LeadershipCallbacks implements LeadershipListener {
         synchronized (monitor) {
             remember.run();
             hasDispatched = true;
-            return inOrder(callbacks.stream().filter(callback -> callback.kind() == kind));
+            return inOrder(callbacks.stream()
+                    .filter(callback -> callback.kind() == kind
+                            || (kind == CallbackKind.ELECTED && callback.kind() == CallbackKind.TASK)));
         }
     }
 
+    /** A task waits only for the elected callbacks of its own bean. */
     private static List<Callback> inOrder(Stream<Callback> callbacks) {
-        return callbacks.sorted(Comparator.comparingInt(Callback::order)).toList();
+        List<Callback> all =
+                callbacks.sorted(Comparator.comparingInt(Callback::order)).toList();
+        List<Callback> ordered = new ArrayList<>(all);
+        ordered.removeIf(callback -> callback.kind() == CallbackKind.TASK);
+        all.stream().filter(callback -> callback.kind() == CallbackKind.TASK).forEach(task -> {
+            int position = ordered.size();
+            while (position > 0 && !ordered.get(position - 1).isOf(task.receiver())) {
+                position--;
+            }
+            ordered.add(position, task);
+        });
+        return ordered;
     }
 
     private void call(Callback callback, Object fact) {

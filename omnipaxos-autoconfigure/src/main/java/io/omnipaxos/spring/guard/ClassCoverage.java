@@ -3,6 +3,7 @@ package io.omnipaxos.spring.guard;
 import io.omnipaxos.spring.OnLeaderChanged;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
+import io.omnipaxos.spring.WhileLeader;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -23,6 +24,7 @@ final class ClassCoverage {
             OnLeaderElected.class.getName(),
             OnLeaderRevoked.class.getName(),
             OnLeaderChanged.class.getName(),
+            WhileLeader.class.getName(),
             "org.springframework.web.bind.annotation.ExceptionHandler",
             "org.springframework.web.bind.annotation.ModelAttribute",
             "org.springframework.web.bind.annotation.InitBinder",

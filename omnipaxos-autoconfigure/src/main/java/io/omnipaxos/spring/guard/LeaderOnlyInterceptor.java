@@ -6,6 +6,7 @@ import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Admission;
@@ -136,7 +137,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             return refuse(
                     invocation,
                     refused,
-                    current.isLeader() && current.findFencingToken().isPresent());
+                    QuietChecks.isLeader(current) && current.findFencingToken().isPresent());
         }
         boolean stale = isWorkOfEarlierLeadership(current, admission);
         if (stale || !observer.admit()) {
@@ -193,12 +194,15 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             current.findFencingToken().ifPresent(token -> Suspensions.await(() -> current.leaseState(token)));
         }
         try {
-            return current.admit();
+            // A timer or a listener is called again after a refusal, but another caller's loop may end on it.
+            return rules.of(invocation).isBegunByNode(invocation.getMethod())
+                    ? QuietChecks.get(current::admit)
+                    : current.admit();
         } catch (NotLeaderException refused) {
             if (leaderships.cluster().get() instanceof BeanLeadership ofNode
                     && rules.of(invocation).isBegunByNode(invocation.getMethod())
                     && awaitFirstLeader(invocation, () -> ofNode.awaitFirstHolder(name, current))
-                    && current.isLeader()) {
+                    && QuietChecks.isLeader(current)) {
                 return current.admit();
             }
             throw refused;

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -59,6 +60,9 @@ public final class LeaderOnlyVerifier implements SmartInitializingSingleton {
         faults.addAll(guarded.declare(new LeadershipNames(beanFactory)));
         faults.addAll(new ExclusiveMethods(rules, new LeadershipNames(beanFactory)::resolve).faults(type));
         faults.addAll(guarded.check(Fencing.of(beanFactory)));
+        Object singleton = beanFactory.getSingleton(beanName);
+        faults.addAll(
+                TaskChecks.faults(type, singleton == null || AopUtils.isAopProxy(singleton), Fencing.of(beanFactory)));
         boolean prototype = beanFactory.containsBeanDefinition(beanName)
                 && beanFactory.getMergedBeanDefinition(beanName).isPrototype();
         faults.addAll(new DeclaredTimeouts(beanFactory).check(type, guarded.leaderOnly(), prototype));

@@ -8,6 +8,7 @@ import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
 import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.WhileLeader;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -42,7 +43,8 @@ public final class OwnAnnotations {
             RunOnce.class,
             OnLeaderElected.class,
             OnLeaderRevoked.class,
-            OnLeaderChanged.class);
+            OnLeaderChanged.class,
+            WhileLeader.class);
 
     private static final ClassValue<Finding> FINDINGS = new ClassValue<>() {
         @Override

@@ -1,13 +1,16 @@
 package io.omnipaxos.spring.integration;
 
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.Tenure;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,6 +50,9 @@ public final class OmniPaxosLeaderInitiator
     /** Keeps a candidate that always fails from filling the log. */
     private static final Executor AFTER_FAILURE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
+    /** How long {@link #stop()} waits for a grant in progress. */
+    private static final Duration GRANT_LIMIT = Duration.ofSeconds(10);
+
     private final Leaderships leaderships;
     private final Candidate candidate;
     private final Context context = new RoleContext();
@@ -57,6 +63,12 @@ public final class OmniPaxosLeaderInitiator
 
     /** Whether the thread that holds the lock completes a {@link #stop()} afterwards. */
     private final AtomicBoolean stopDeferred = new AtomicBoolean();
+
+    /** Completes with true when the last grant has reached the candidate and all listeners, or with false if that took too long. */
+    private volatile CompletableFuture<Boolean> grantReturned = CompletableFuture.completedFuture(true);
+
+    /** Whether the role was revoked during the last grant. */
+    private final AtomicBoolean overtaken = new AtomicBoolean();
 
     /** The thread that holds the lock. */
     private volatile @Nullable Thread notifying;
@@ -172,7 +184,7 @@ public final class OmniPaxosLeaderInitiator
 
     private void completeStop() {
         try {
-            revoke();
+            revokeWithin(GRANT_LIMIT);
         } finally {
             withdrawUnlessRunning();
         }
@@ -221,15 +233,28 @@ public final class OmniPaxosLeaderInitiator
             if (!beginGranting()) {
                 return;
             }
-            boolean accepted = notifyCandidate(() -> candidate.onGranted(context));
-            endGranting();
-            if (!accepted) {
-                AFTER_FAILURE.execute(() -> giveUp(tenure));
-                revoke();
-            } else if (granted && !stopDeferred.get()) {
-                events.publish(new OnGrantedEvent(this, context, candidate.getRole()));
+            try {
+                notifyGrant(tenure);
+            } finally {
+                if (!grantReturned.complete(true)) {
+                    revoke();
+                }
             }
         });
+    }
+
+    private void notifyGrant(Tenure tenure) {
+        boolean accepted = notifyCandidate(() -> candidate.onGranted(context));
+        endGranting();
+        boolean late = grantReturned.isDone() || CallbackQueue.currentTerm().isCancelled();
+        if (!accepted) {
+            if (!late) {
+                AFTER_FAILURE.execute(() -> giveUp(tenure));
+            }
+            revoke();
+        } else if (granted && !stopDeferred.get() && !late) {
+            events.publish(new OnGrantedEvent(this, context, candidate.getRole()));
+        }
     }
 
     private synchronized boolean beginGranting() {
@@ -237,6 +262,8 @@ public final class OmniPaxosLeaderInitiator
             return false;
         }
         granted = true;
+        overtaken.set(false);
+        grantReturned = new CompletableFuture<>();
         granting = Thread.currentThread();
         return true;
     }
@@ -251,15 +278,31 @@ public final class OmniPaxosLeaderInitiator
         change(() -> {
             if (granted) {
                 granted = false;
-                // A failing candidate must not keep the endpoints of its role from stopping.
-                boolean unused = notifyCandidate(() -> candidate.onRevoked(context));
-                events.publish(new OnRevokedEvent(this, context, candidate.getRole()));
+                notifyRevocation();
             }
         });
     }
 
+    /** If the grant does not return in time, revokes the role next to it. The grant repeats that when it has returned. */
+    private void revokeWithin(Duration limit) {
+        CompletableFuture<Boolean> returned = grantReturned;
+        if (changing.isHeldByCurrentThread()
+                || returned.completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
+                        .join()) {
+            revoke();
+        } else if (overtaken.compareAndSet(false, true)) {
+            notifyRevocation();
+        }
+    }
+
+    private void notifyRevocation() {
+        // A failing candidate must not keep the endpoints of its role from stopping.
+        boolean unused = notifyCandidate(() -> candidate.onRevoked(context));
+        events.publish(new OnRevokedEvent(this, context, candidate.getRole()));
+    }
+
     private void giveUp(Tenure tenure) {
-        if (!granted && leadership().holdsLease(tenure.fencingToken())) {
+        if (!granted && leadership().leaseState(tenure.fencingToken()) == LeaseState.HELD) {
             leave();
         }
     }
@@ -299,7 +342,8 @@ public final class OmniPaxosLeaderInitiator
 
         @Override
         public void revoked(Tenure tenure, String reason) {
-            revoke();
+            // The node calls this during a grant only after it has interrupted that in vain.
+            revokeWithin(Duration.ZERO);
         }
 
         @Override
@@ -310,7 +354,7 @@ public final class OmniPaxosLeaderInitiator
         void report(@Nullable Leader holder) {
             if (publishFailedEvents
                     && holder != null
-                    && !leadership().holdsLease(holder.ballot().n())
+                    && leadership().leaseState(holder.ballot().n()) != LeaseState.HELD
                     && !holder.equals(reported.getAndSet(holder))) {
                 events.publishFailure(
                         new OnFailedToAcquireMutexEvent(OmniPaxosLeaderInitiator.this, context, candidate.getRole()));
@@ -327,7 +371,7 @@ public final class OmniPaxosLeaderInitiator
 
         @Override
         public boolean isLeader() {
-            return granted && leadership().isLeader();
+            return granted && !overtaken.get() && leadership().isLeader();
         }
 
         @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
@@ -39,6 +40,7 @@ public final class LeaderLifecycles
 
     private final ContextStarts contextStarts;
 
+    private volatile List<ComponentProblem.Source> otherSources = List.of();
     private volatile boolean running;
 
     /** The context has begun to stop components, which it does in their own phases. */
@@ -66,9 +68,13 @@ public final class LeaderLifecycles
         return group;
     }
 
-    /** Returns the components that are not running although this node holds their leadership. Not meant for applications. */
+    /** Returns the components, tasks and callbacks that do not follow their leadership. Not meant for applications. */
     public List<ComponentProblem> problems() {
-        return groups.values().stream().flatMap(LifecycleGroup::problems).toList();
+        return Stream.concat(
+                        groups.values().stream().flatMap(LifecycleGroup::problems),
+                        otherSources.stream().flatMap(ComponentProblem.Source::problems))
+                .distinct()
+                .toList();
     }
 
     private LifecycleGroup createGroup(String name) {
@@ -96,6 +102,8 @@ public final class LeaderLifecycles
 
     @Override
     public void start() {
+        otherSources = beanFactory.getBeanProvider(ComponentProblem.Source.class, false).stream()
+                .toList();
         contextStopping = false;
         running = true;
         groups.forEach(this::subscribe);

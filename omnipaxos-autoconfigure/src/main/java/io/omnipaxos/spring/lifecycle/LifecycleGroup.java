@@ -1,6 +1,11 @@
 package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.node.ComponentProblem;
+import io.omnipaxos.internal.tenure.CallbackQueue;
+import io.omnipaxos.internal.tenure.CallbackStep;
+import io.omnipaxos.internal.tenure.CallbackStep.Kind;
+import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.Term;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
@@ -15,14 +20,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
@@ -36,7 +42,8 @@ import org.springframework.core.annotation.Order;
  */
 final class LifecycleGroup implements LeadershipListener {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(LifecycleGroup.class);
+    /** Half of the default revoke timeout, so that an interrupted start can stop before a handover gives up. */
+    private static final Duration START_LIMIT = Duration.ofSeconds(5);
 
     /** Spring's default for a shutdown phase. The node limits the successor's wait separately. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -46,15 +53,15 @@ final class LifecycleGroup implements LeadershipListener {
     private final Supplier<Leadership> leadership;
     private final BooleanSupplier contextRunning;
     private final Executor executor;
-    private final List<Supervision> members = new CopyOnWriteArrayList<>();
+    private final List<MemberControl> members = new CopyOnWriteArrayList<>();
 
-    /** Held while members start or stop. */
+    /** Held while members stop. */
     private final ReentrantLock changing = new ReentrantLock();
 
-    /** Guarded by {@link #changing}. */
-    private boolean supervising;
+    /** Null while the members should not run. Written under {@link #changing}. */
+    private volatile @Nullable Activation activation;
 
-    private volatile boolean elected;
+    private volatile @Nullable Term elected;
     private volatile CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
     LifecycleGroup(Supplier<Leadership> leadership, BooleanSupplier contextRunning, Executor executor) {
@@ -69,7 +76,8 @@ final class LifecycleGroup implements LeadershipListener {
 
     void add(Member member) {
         // A member that ends because the context stops is neither reported nor restarted.
-        members.add(new Supervision(member.endsOnlyIf(this::shouldRun), executor, STOP_TIMEOUT));
+        members.add(new MemberControl(
+                new Supervision(member.endsOnlyIf(this::shouldRun), executor, STOP_TIMEOUT), executor, START_LIMIT));
         if (shouldRun()) {
             // The caller may hold a lock of the bean factory, which a starting component could need.
             executor.execute(this::reconcile);
@@ -79,8 +87,14 @@ final class LifecycleGroup implements LeadershipListener {
     @OnLeaderElected
     @Override
     public void elected(Tenure tenure) {
-        elected = true;
-        reconcile();
+        Term term = CallbackQueue.currentTerm();
+        elected = term;
+        term.onDelayedRevocation(() -> {
+            if (term.equals(elected)) {
+                beginStop();
+            }
+        });
+        reconcile(CallbackQueue::continueWith);
     }
 
     @Override
@@ -93,7 +107,7 @@ final class LifecycleGroup implements LeadershipListener {
     @OnLeaderRevoked
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void beginStop() {
-        elected = false;
+        elected = null;
         stopping = CompletableFuture.runAsync(this::reconcile, executor);
     }
 
@@ -111,74 +125,94 @@ final class LifecycleGroup implements LeadershipListener {
 
     /** Starts or stops the members according to the current state, and waits for them. */
     void reconcile() {
+        reconcile(step -> step.action().run());
+    }
+
+    /** @param steps runs the starts in order, outside {@link #changing}, so that a start which blocks delays no stop */
+    private void reconcile(Consumer<CallbackStep> steps) {
+        Activation current;
         changing.lock();
         try {
-            if (shouldRun()) {
-                startAll();
-            } else {
+            if (activation == null && shouldRun()) {
+                activation = new Activation();
+            } else if (!shouldRun()) {
+                activation = null;
                 stopAll();
             }
+            current = activation;
         } finally {
             changing.unlock();
+        }
+        if (current != null) {
+            for (MemberControl member : inStartOrder()) {
+                steps.accept(
+                        new CallbackStep(Kind.ELECTED, member, member.startDescription(), () -> current.check(member)));
+            }
+            steps.accept(CallbackStep.internal(current::supervise));
         }
     }
 
     private boolean shouldRun() {
-        return elected && contextRunning.getAsBoolean();
+        return elected != null && contextRunning.getAsBoolean();
     }
 
-    /** Returns the members that should be running but are not. */
+    /** Returns the members that should be running but are not, and those whose start has outlasted the leadership. */
     Stream<ComponentProblem> problems() {
-        return members.stream().map(Supervision::problem).filter(Objects::nonNull);
+        return members.stream().map(MemberControl::problem).filter(Objects::nonNull);
     }
 
-    private void startAll() {
-        members.stream()
-                .sorted(Comparator.comparingInt(each -> each.member().phase()))
-                .forEach(each -> {
-                    if (shouldRun()) {
-                        check(each);
-                    }
-                });
-        if (!supervising) {
-            supervising = true;
-            executor.execute(this::supervise);
-        }
-    }
-
-    private static void check(Supervision supervision) {
-        try {
-            supervision.check(System.nanoTime());
-        } catch (RuntimeException failure) {
-            LOGGER.debug("Failed to check {}", supervision.member().description(), failure);
-        }
-    }
-
-    /** Runs for as long as the members should. */
-    private void supervise() {
-        boolean continues = true;
-        while (continues) {
-            LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
-            changing.lock();
-            try {
-                continues = shouldRun();
-                supervising = continues;
-                if (continues) {
-                    startAll();
-                }
-            } finally {
-                changing.unlock();
-            }
-        }
+    private List<MemberControl> inStartOrder() {
+        return members.stream()
+                .sorted(Comparator.comparingInt(MemberControl::phase))
+                .toList();
     }
 
     private void stopAll() {
-        members.forEach(Supervision::reset);
-        NavigableMap<Integer, List<Supervision>> phases = members.stream()
-                .collect(Collectors.groupingBy(each -> each.member().phase(), TreeMap::new, Collectors.toList()));
-        for (List<Supervision> phase : phases.descendingMap().values()) {
-            CompletableFuture.allOf(phase.stream().map(Supervision::stop).toArray(CompletableFuture<?>[]::new))
+        NavigableMap<Integer, List<MemberControl>> phases = members.stream()
+                .collect(Collectors.groupingBy(MemberControl::phase, TreeMap::new, Collectors.toList()));
+        for (List<MemberControl> phase : phases.descendingMap().values()) {
+            CompletableFuture.allOf(phase.stream().map(MemberControl::stop).toArray(CompletableFuture<?>[]::new))
                     .join();
+        }
+        // The node's timeouts end a handover.
+        while (members.stream().anyMatch(MemberControl::isStoppingLate) && QuietChecks.isHandingOver(leadership())) {
+            LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
+        }
+    }
+
+    /** One period in which the members should run. */
+    private final class Activation {
+
+        /** Keeps the order of the phases if several threads start members. */
+        private final ReentrantLock starting = new ReentrantLock();
+
+        private final AtomicBoolean supervised = new AtomicBoolean();
+
+        private boolean isCurrent() {
+            return equals(activation) && shouldRun();
+        }
+
+        void check(MemberControl member) {
+            if (isCurrent()) {
+                starting.lock();
+                try {
+                    member.check(this::isCurrent);
+                } finally {
+                    starting.unlock();
+                }
+            }
+        }
+
+        void supervise() {
+            if (!supervised.getAndSet(true)) {
+                executor.execute(() -> {
+                    while (isCurrent()) {
+                        LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
+                        inStartOrder().forEach(this::check);
+                    }
+                    supervised.set(false);
+                });
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
@@ -66,11 +67,11 @@ final class MessageGate {
             try {
                 Object result = delivery.run();
                 // An error handler may have swallowed the rejection of the call or of a fenced write.
-                if (leadership.holdsLease(token) && !wasRefused.get()) {
+                if (leadership.leaseState(token) == LeaseState.HELD && !wasRefused.get()) {
                     return result;
                 }
             } catch (Throwable failure) {
-                if (leadership.holdsLease(token) && !wasRefused.get()) {
+                if (leadership.leaseState(token) == LeaseState.HELD && !wasRefused.get()) {
                     throw failure;
                 }
                 LOGGER.debug("A listener failed after the lease was lost", failure);
@@ -84,7 +85,7 @@ final class MessageGate {
     private Admission admit(Leadership leadership) {
         while (true) {
             try {
-                return leadership.admit();
+                return QuietChecks.get(leadership::admit);
             } catch (NotLeaderException refused) {
                 if (!awaitLeadership(leadership)) {
                     throw returned.get();
@@ -98,7 +99,7 @@ final class MessageGate {
         group.stopIfFollower();
         while (fetching.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(POLL_NANOS);
-            if (leadership.isLeader()) {
+            if (QuietChecks.isLeader(leadership)) {
                 return true;
             }
         }

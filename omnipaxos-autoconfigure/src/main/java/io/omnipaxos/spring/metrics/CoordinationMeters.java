@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.SessionStatus;
 import io.omnipaxos.internal.overview.StuckLocks;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.spring.NamedLeaderChangedEvent;
 import io.omnipaxos.spring.node.NodeStart;
@@ -94,11 +95,11 @@ public final class CoordinationMeters implements SmartLifecycle {
                 .leaderships()
                 .find(name)
                 .filter(leadership -> names.add(name))
-                .ifPresent(leadership -> meters.add(
-                        Gauge.builder("omnipaxos.name.leader", leadership, source -> source.isLeader() ? 1 : 0)
-                                .description("1 while this node holds the name and admits work")
-                                .tag("name", name)
-                                .register(registry)));
+                .ifPresent(leadership -> meters.add(Gauge.builder(
+                                "omnipaxos.name.leader", leadership, source -> QuietChecks.isLeader(source) ? 1 : 0)
+                        .description("1 while this node holds the name and admits work")
+                        .tag("name", name)
+                        .register(registry)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.node;
 
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.node.StepAsidePolicy.Check;
 import io.omnipaxos.spring.node.StepAsidePolicy.Decision;
@@ -149,7 +150,7 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
         }
 
         private Leader leader() {
-            if (node.leadership().isLeader()) {
+            if (QuietChecks.isLeader(node.leadership())) {
                 return Leader.THIS_NODE;
             }
             // During its own drain the node knows no leader, but must not stand as a last resort.

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.routing;
 
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -24,7 +25,7 @@ public final class LeaderAddress {
      * @param ownPid the pid of this node
      */
     public LeaderAddress(long ownPid, Leadership leadership, AdvertisedUrls urls) {
-        this(ownPid, () -> leadership.leader(), () -> leadership.isLeader(), urls);
+        this(ownPid, () -> leadership.leader(), () -> QuietChecks.isLeader(leadership), urls);
     }
 
     private LeaderAddress(long ownPid, Supplier<Optional<Leader>> known, BooleanSupplier here, AdvertisedUrls urls) {
@@ -44,7 +45,7 @@ public final class LeaderAddress {
         return new LeaderAddress(
                 ownPid,
                 () -> leaderships.leader(name),
-                () -> leaderships.find(name).filter(Leadership::isLeader).isPresent(),
+                () -> leaderships.find(name).filter(QuietChecks::isLeader).isPresent(),
                 urls);
     }
 

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.scope;
 
 import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -129,7 +130,7 @@ public final class TenureScope implements Scope, DisposableBean {
             lastEnded = Math.max(lastEnded, tenure.fencingToken());
             // Those before it are over all the more.
             while (!entries.isEmpty()
-                    && entries.getFirst().revoked
+                    && (entries.getFirst().revoked || entries.getFirst().token < tenure.fencingToken())
                     && !entries.getFirst().resumed
                     && entries.getFirst().token <= tenure.fencingToken()) {
                 ended.add(entries.removeFirst());
@@ -281,7 +282,7 @@ public final class TenureScope implements Scope, DisposableBean {
     private boolean isPresent(long token) {
         try (Admission.Scope detached = WorkContext.empty().bind()) {
             Leadership current = leadership.get();
-            return current.isLeader() && current.holdsLease(token);
+            return QuietChecks.get(() -> current.isLeader() && current.holdsLease(token));
         } catch (BeansException ending) {
             return false;
         }

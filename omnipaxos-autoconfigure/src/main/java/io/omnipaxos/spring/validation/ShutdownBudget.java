@@ -9,6 +9,7 @@ import io.omnipaxos.spring.OnLeaderChanged;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
 import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.WhileLeader;
 import io.omnipaxos.spring.binding.PropertyBinder;
 import io.omnipaxos.spring.binding.PropertyText;
 import io.omnipaxos.spring.guard.OwnAnnotations;
@@ -173,7 +174,8 @@ public final class ShutdownBudget {
                                         LeaderOnly.class,
                                         OnLeaderElected.class,
                                         OnLeaderRevoked.class,
-                                        OnLeaderChanged.class)
+                                        OnLeaderChanged.class,
+                                        WhileLeader.class)
                                 .anyMatch(annotations::isPresent));
     }
 

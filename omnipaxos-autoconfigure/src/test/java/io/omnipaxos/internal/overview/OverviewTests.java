@@ -130,6 +130,7 @@ class OverviewTests {
                 recorded,
                 once,
                 () -> components,
+                List::of,
                 false,
                 Clock.fixed(NOW, ZoneOffset.UTC)));
     }

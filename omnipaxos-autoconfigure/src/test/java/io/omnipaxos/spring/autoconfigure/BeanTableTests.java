@@ -176,6 +176,8 @@ class BeanTableTests {
                 "NamesConfiguration.omniPaxosLeaderships",
                 "NamesConfiguration.omniPaxosFencedLocks",
                 "CallbackConfiguration.omniPaxosLeadershipCallbacks",
+                "CallbackConfiguration.omniPaxosLeaderTasks",
+                "CallbackConfiguration.omniPaxosOverdueCallbacks",
                 "CallbackConfiguration.omniPaxosLeadershipScope",
                 "CallbackConfiguration.omniPaxosLeadershipScopeConfigurer",
                 "CallbackConfiguration.omniPaxosCallbackPostProcessor",
@@ -269,6 +271,7 @@ class BeanTableTests {
         TABLE.put(
                 "OmniPaxosMetricsAutoConfiguration.omniPaxosCoordinationMeters",
                 without(ENABLED, Situation.WITHOUT_METERS));
+        TABLE.put("OmniPaxosMetricsAutoConfiguration.omniPaxosTaskMeters", without(ENABLED, Situation.WITHOUT_METERS));
         TABLE.put("OmniPaxosMetricsAutoConfiguration.omniPaxosJobMeters", without(ENABLED, Situation.WITHOUT_METERS));
         TABLE.put("OmniPaxosMetricsAutoConfiguration.omniPaxosNodeMeters", without(ENABLED, Situation.WITHOUT_METERS));
         TABLE.put(

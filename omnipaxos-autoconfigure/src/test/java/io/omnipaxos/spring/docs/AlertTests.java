@@ -23,6 +23,11 @@ class AlertTests {
         assertPasses("locks.yml");
     }
 
+    @Test
+    void aTaskThatKeepsFailingOrIsStuckRaisesAnAlert() throws Exception {
+        assertPasses("tasks.yml");
+    }
+
     private static void assertPasses(String file) throws Exception {
         Promtool.assumeInstalled();
         Promtool.assertPasses(Path.of("src/test/resources/alerts", file));

@@ -11,12 +11,14 @@ import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
+import io.omnipaxos.spring.WhileLeader;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.KeyedJobs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.springframework.boot.WebApplicationType;
@@ -123,6 +125,11 @@ final class MeasuredCluster implements AutoCloseable {
 
         @Exclusive
         void ship() {}
+
+        @WhileLeader
+        void relay() throws InterruptedException {
+            new CountDownLatch(1).await();
+        }
 
         @OnLeaderElected
         void elected() {}

@@ -90,7 +90,7 @@ class MetricsDocsTests {
                 Set<String> values = Objects.requireNonNull(documented.get(meter.getName()))
                         .tags()
                         .get(tag.getKey());
-                boolean open = Set.of("error", "peer", "name", "method").contains(tag.getKey());
+                boolean open = Set.of("error", "peer", "name", "method", "task").contains(tag.getKey());
                 assertThat(open || values.contains(tag.getValue()))
                         .as("%s among %s of %s", tag, values, meter.getName())
                         .isTrue();

@@ -61,6 +61,11 @@ class ReadmeTests {
     @ParameterizedTest
     @MethodSource("javaBlocks")
     void theCodeCompiles(String code, @TempDir Path directory) {
+        compile(code, directory);
+    }
+
+    /** Returns the name of the class. */
+    static String compile(String code, Path directory) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
         List<String> options =
@@ -70,6 +75,7 @@ class ReadmeTests {
                 .call();
 
         assertThat(compiled).as("%s%n%s", code, messages).isTrue();
+        return Source.className(code);
     }
 
     @Test
@@ -193,7 +199,7 @@ class ReadmeTests {
         return blocks;
     }
 
-    private static List<String> blocks(Path page, String language) throws IOException {
+    static List<String> blocks(Path page, String language) throws IOException {
         Pattern block = Pattern.compile("```" + language + "\\R(.*?)```", Pattern.DOTALL);
         return block.matcher(Files.readString(page))
                 .results()

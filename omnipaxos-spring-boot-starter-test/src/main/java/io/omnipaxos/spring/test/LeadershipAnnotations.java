@@ -5,6 +5,7 @@ import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderChanged;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
+import io.omnipaxos.spring.WhileLeader;
 import io.omnipaxos.spring.callback.CallbackPostProcessor;
 import io.omnipaxos.spring.guard.LeaderOnlyPostProcessor;
 import io.omnipaxos.spring.guard.LeaderOnlyVerifier;
@@ -41,7 +42,7 @@ public final class LeadershipAnnotations {
 
     private static final List<Class<? extends Annotation>> GUARDS = List.of(LeaderOnly.class, Exclusive.class);
     private static final List<Class<? extends Annotation>> CALLBACKS =
-            List.of(OnLeaderElected.class, OnLeaderRevoked.class, OnLeaderChanged.class);
+            List.of(OnLeaderElected.class, OnLeaderRevoked.class, OnLeaderChanged.class, WhileLeader.class);
 
     private final ConfigurableListableBeanFactory beanFactory;
     private final List<String> faults = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.test;
 
 import io.omnipaxos.internal.names.NamedWork;
+import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * throw {@link CallbackError} if any has failed. Each leadership has a higher token than the earlier ones, across all
  * tests that share the context.
  *
+ * <p>A change also starts or interrupts the {@code @WhileLeader} tasks. It waits until they have begun or returned, or have ignored the
+ * interrupt for three seconds. A task that is still running after its test fails that test.
+ *
  * <p>Named leaderships are independent of the cluster's: each is vacant until {@link #elect(String)}. Fenced locks work as on
  * a single node, and are released after each test.
  *
@@ -45,6 +49,7 @@ public final class TestLeadership implements Leadership, AutoCloseable {
     private final TestNode node;
     private final TestNames names;
     private final TestLocks locks;
+    private final LeaderTasks tasks;
     private final TestGrantor grantor;
     private final LocalLeadership leadership;
     private final NamedWork namedWork;
@@ -55,7 +60,9 @@ public final class TestLeadership implements Leadership, AutoCloseable {
             List<NodeObserver> observers,
             TestNode node,
             TestNames names,
-            TestLocks locks) {
+            TestLocks locks,
+            LeaderTasks tasks) {
+        this.tasks = tasks;
         this.locks = locks;
         this.node = node;
         this.names = names;
@@ -273,6 +280,9 @@ public final class TestLeadership implements Leadership, AutoCloseable {
     void afterTest() {
         try {
             end("the test has ended");
+            tasks.problems().findAny().ifPresent(stuck -> {
+                throw new AssertionError(stuck.message());
+            });
         } finally {
             locks.reset();
             node.undo();
@@ -316,6 +326,7 @@ public final class TestLeadership implements Leadership, AutoCloseable {
         synchronized (grantor) {
             result = change.get();
         }
+        tasks.all().forEach(task -> task.settled().join());
         List<CallbackError.Failure> seen = Stream.generate(failures::poll)
                 .takeWhile(failure -> failure != null)
                 .toList();

@@ -9,6 +9,7 @@ import io.omnipaxos.internal.locks.TransactionalLocks;
 import io.omnipaxos.internal.node.NodeParts;
 import io.omnipaxos.internal.node.OnDemandLocks;
 import io.omnipaxos.internal.once.RunOnceRecords;
+import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.memorylog.MemoryLog;
@@ -95,8 +96,9 @@ final class TestLeadershipAutoConfiguration {
     }
 
     @Bean
-    TestLeadership testLeadership(LeadershipCallbacks callbacks, TestNode node, TestSessions sessions) {
-        return new TestLeadership(callbacks, sessions.observers(), node, sessions.names(), sessions.locks());
+    TestLeadership testLeadership(
+            LeadershipCallbacks callbacks, TestNode node, TestSessions sessions, LeaderTasks tasks) {
+        return new TestLeadership(callbacks, sessions.observers(), node, sessions.names(), sessions.locks(), tasks);
     }
 
     @Bean

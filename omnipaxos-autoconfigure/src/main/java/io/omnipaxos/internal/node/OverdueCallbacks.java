@@ -1,0 +1,24 @@
+package io.omnipaxos.internal.node;
+
+import io.omnipaxos.internal.tenure.CallbackQueue;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Reports the overdue callbacks of all leaderships of a node. Thread-safe. */
+public final class OverdueCallbacks implements ComponentProblem.Source {
+
+    private final Map<String, CallbackQueue> queues = new ConcurrentHashMap<>();
+
+    /** @param name empty for the cluster's leadership */
+    public void watch(String name, CallbackQueue queue) {
+        queues.put(name, queue);
+    }
+
+    @Override
+    public Stream<ComponentProblem> problems() {
+        return queues.values().stream()
+                .flatMap(queue -> queue.overdue().stream())
+                .map(overdue -> ComponentProblem.ofCallback(overdue.description(), overdue.returned()));
+    }
+}

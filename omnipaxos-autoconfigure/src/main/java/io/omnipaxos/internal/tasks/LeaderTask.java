@@ -1,0 +1,256 @@
+package io.omnipaxos.internal.tasks;
+
+import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.concurrent.ThreadStack;
+import io.omnipaxos.internal.fencing.Continuation;
+import io.omnipaxos.internal.tasks.TaskStatus.State;
+import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.Term;
+import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.spring.WhileLeader;
+import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * Runs one {@link WhileLeader} method during each term. There is at most one attempt at a time: the end of one starts the next.
+ * Thread-safe. The node stops the task while it holds its own locks, so nothing calls the leadership under this object's monitor.
+ */
+public final class LeaderTask {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(WhileLeader.class);
+
+    private static final Duration FIRST_DELAY = Duration.ofMillis(500);
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(10);
+    private static final Duration LAPSE_DELAY = Duration.ofMillis(20);
+
+    /** An attempt that lasts this long has recovered from the earlier failures. */
+    private static final Duration STABLE = Duration.ofMinutes(1);
+
+    /** How long a task has for its cleanup once no handover waits for it. */
+    private static final int CLEANUP_SECONDS = 3;
+
+    private final String id;
+    private final String name;
+    private final BiConsumer<Duration, Runnable> timer;
+    private final ThreadFactory threads;
+
+    // guarded by this
+    private @Nullable Assignment assignment;
+    private @Nullable Attempt attempt;
+    private int failures;
+    private long totalFailures;
+    private @Nullable String lastFailure;
+
+    private record Assignment(Term term, Leadership leadership, long token, Continuation method) {}
+
+    /** One call of the method. */
+    private final class Attempt {
+
+        private final Assignment of;
+        private final Thread thread = threads.newThread(() -> run(this));
+        private final CompletableFuture<Void> begun = new CompletableFuture<>();
+        private final CompletableFuture<Void> endedOrStuck = new CompletableFuture<>();
+        private boolean stopped;
+        private int lateSeconds;
+
+        Attempt(Assignment of) {
+            this.of = of;
+        }
+    }
+
+    /** @param timer runs an action, which does not block, after a delay */
+    LeaderTask(String id, String name, BiConsumer<Duration, Runnable> timer) {
+        this.id = id;
+        this.name = name;
+        this.timer = timer;
+        ThreadFactory daemons = new DaemonThreadFactory("task-" + id);
+        // The timer's thread starts some attempts, and does not have the application's class loader.
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        this.threads = work -> {
+            Thread thread = daemons.newThread(work);
+            thread.setContextClassLoader(loader);
+            return thread;
+        };
+    }
+
+    /** Runs the method until the term ends or {@link #stop()} is called. Does not block. */
+    public synchronized void start(Term term, Leadership leadership, long token, Continuation method) {
+        if (!term.hasEnded()) {
+            stop();
+            Assignment begun = new Assignment(term, leadership, token, method);
+            assignment = begun;
+            term.onEnd(() -> stop(begun));
+            launch(begun);
+        }
+    }
+
+    private synchronized void stop(Assignment ended) {
+        if (ended.equals(assignment)) {
+            stop();
+        }
+    }
+
+    /** Interrupts the method. Does not block. */
+    public synchronized void stop() {
+        assignment = null;
+        failures = 0;
+        Attempt running = attempt;
+        if (running != null && !running.stopped) {
+            running.stopped = true;
+            if (ShutdownThreads.waitsForShutdown(running.thread)) {
+                running.endedOrStuck.complete(null);
+            } else {
+                running.thread.interrupt();
+                watch(running);
+            }
+        }
+    }
+
+    private synchronized void launch(Assignment due) {
+        if (due.equals(assignment) && attempt == null) {
+            Attempt next = new Attempt(due);
+            try {
+                next.thread.start();
+            } catch (OutOfMemoryError noThread) {
+                restartLater(due, noThread);
+                return;
+            }
+            attempt = next;
+            if (failures > 0) {
+                timer.accept(STABLE, () -> recovered(next));
+            }
+        }
+    }
+
+    private synchronized void recovered(Attempt stable) {
+        if (stable.equals(attempt)) {
+            failures = 0;
+        }
+    }
+
+    @SuppressWarnings("try")
+    private void run(Attempt current) {
+        Leadership leadership = current.of.leadership();
+        Throwable failure = null;
+        try (Admission admission = QuietChecks.get(leadership::admit)) {
+            AdmittedWork work = AdmittedWork.of(admission);
+            if (work != null) {
+                work.markContinuous();
+            }
+            if (admission.fencingToken() == current.of.token() && begin(current)) {
+                LOGGER.info("Leader task {} starts with fencing token {}", id, admission.fencingToken());
+                try (Admission.Scope scope = admission.bind()) {
+                    current.of.method().proceed();
+                }
+            }
+        } catch (Throwable thrown) {
+            failure = thrown;
+        }
+        boolean refused = !current.begun.isDone() && (failure == null || failure instanceof NotLeaderException);
+        // After a pause, the method can notice the loss of the lease before the node reports it.
+        finish(current, failure, !refused && QuietChecks.isLeader(leadership));
+    }
+
+    private synchronized boolean begin(Attempt current) {
+        return !current.stopped && current.begun.complete(null);
+    }
+
+    private synchronized void finish(Attempt ended, @Nullable Throwable failure, boolean leads) {
+        attempt = null;
+        // Some log appenders fail on an interrupted thread.
+        boolean unused = Thread.interrupted();
+        if (ended.stopped && assignment != null) {
+            launch(assignment);
+        } else if (!ended.stopped && leads) {
+            restartLater(ended.of, failure);
+        } else if (!ended.stopped) {
+            timer.accept(LAPSE_DELAY, () -> launch(ended.of));
+        }
+        if (ended.begun.isDone() && (ended.stopped || !leads)) {
+            LOGGER.info(
+                    "Leader task {} has stopped{}",
+                    id,
+                    failure == null || failure instanceof InterruptedException ? "" : " with " + failure);
+        }
+        ended.begun.complete(null);
+        ended.endedOrStuck.complete(null);
+    }
+
+    private void restartLater(Assignment failed, @Nullable Throwable failure) {
+        long millis = Math.min(LONGEST_DELAY.toMillis(), FIRST_DELAY.toMillis() << Math.min(failures, 8));
+        failures++;
+        totalFailures++;
+        timer.accept(Duration.ofMillis(millis), () -> launch(failed));
+        if (failure == null) {
+            lastFailure = "it returned";
+            LOGGER.warn(
+                    "Leader task {} returned while this node leads; restarting it in {} ms. Make it loop until it is"
+                            + " interrupted, or use @LeaderOnly with @Scheduled for periodic work",
+                    id,
+                    millis);
+        } else {
+            // Without the message, which can contain the application's data.
+            lastFailure = "it threw "
+                    + NestedExceptionUtils.getMostSpecificCause(failure)
+                            .getClass()
+                            .getName();
+            LOGGER.error("Leader task {} failed; restarting it in {} ms", id, millis, failure);
+        }
+    }
+
+    private void watch(Attempt stopped) {
+        timer.accept(Duration.ofSeconds(1), () -> check(stopped, QuietChecks.isHandingOver(stopped.of.leadership())));
+    }
+
+    /** Repeats the interrupt, because a {@code catch} block or a library may have swallowed it. */
+    private synchronized void check(Attempt stopped, boolean awaited) {
+        if (!stopped.equals(attempt)) {
+            return;
+        }
+        watch(stopped);
+        if (!awaited && ++stopped.lateSeconds >= CLEANUP_SECONDS) {
+            if (stopped.endedOrStuck.complete(null)) {
+                LOGGER.error("Leader task {} {}", id, TaskStatus.STUCK, new ThreadStack(stopped.thread));
+            }
+            stopped.thread.interrupt();
+        }
+    }
+
+    /** Completes once the last start or stop has taken effect, or the task is reported as stuck. */
+    public synchronized CompletableFuture<Void> settled() {
+        Attempt current = attempt;
+        if (current == null || current.thread.equals(Thread.currentThread()) || current.endedOrStuck.isDone()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return current.stopped ? current.endedOrStuck.thenCompose(ended -> settled()) : current.begun.copy();
+    }
+
+    public synchronized TaskStatus status() {
+        Attempt called = attempt != null && attempt.begun.isDone() ? attempt : null;
+        State state;
+        if (called == null) {
+            state = assignment != null && failures > 0 ? State.RESTARTING : State.STANDBY;
+        } else {
+            state = called.stopped ? State.STOPPING : State.RUNNING;
+        }
+        return new TaskStatus(
+                id,
+                name,
+                state,
+                called == null ? null : called.of.token(),
+                called != null && called.lateSeconds >= CLEANUP_SECONDS,
+                failures,
+                totalFailures,
+                failures == 0 ? null : lastFailure);
+    }
+}

@@ -1,0 +1,46 @@
+package io.omnipaxos.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
+
+/**
+ * Runs the method on its own thread for as long as this node leads.
+ *
+ * <pre>{@code
+ * @WhileLeader
+ * void relay() throws InterruptedException {
+ *     while (!Thread.currentThread().isInterrupted()) {
+ *         publish(outbox.take());
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>The task starts after the {@link OnLeaderElected} methods of its own bean. It is leader-only work, so it has the fencing token.
+ * Its thread is interrupted when the leadership ends or is suspended, and when a handover begins. The successor then waits for the
+ * method to return, up to the drain timeout. A process never starts the task again before its previous call has returned.
+ *
+ * <p>If the method returns or throws while this node leads, it is restarted after a delay that doubles from half a second to ten
+ * seconds. A task that keeps failing or ignores its interrupt is reported in the health details, the meters and the endpoint.
+ *
+ * <p>The method must return {@code void} and belong to a singleton. It may take a {@link io.omnipaxos.leadership.Leadership} and a
+ * {@link io.omnipaxos.leadership.Tenure}, in any order. It cannot be transactional: give each unit of work its own transaction.
+ */
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+@Reflective
+public @interface WhileLeader {
+
+    /**
+     * The {@linkplain io.omnipaxos.leadership.Leaderships named leadership} under which the task runs, or empty for the cluster's
+     * leadership. May contain <code>${...}</code> placeholders. Tasks with different names are spread over the nodes.
+     */
+    String name() default "";
+
+    /** Whether each transaction that the task begins is fenced, as with {@link LeaderOnly#fenced()}. */
+    boolean fenced() default false;
+}

@@ -1,0 +1,136 @@
+package io.omnipaxos.spring.guard;
+
+import io.omnipaxos.internal.fencing.Fencing;
+import io.omnipaxos.spring.Exclusive;
+import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.OnLeaderChanged;
+import io.omnipaxos.spring.OnLeaderElected;
+import io.omnipaxos.spring.OnLeaderRevoked;
+import io.omnipaxos.spring.RunOnce;
+import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.WhileLeader;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+
+/** Finds the {@link WhileLeader} declarations that cannot work. */
+final class TaskChecks {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(WhileLeader.class);
+
+    private static final Set<String> WITHOUT_TRANSACTION = Set.of("NEVER", "NOT_SUPPORTED", "SUPPORTS");
+    private static final String OWN_TRANSACTIONS =
+            "Give each unit of work its own transaction, with a TransactionTemplate or a @Transactional method of another bean.";
+
+    private TaskChecks() {}
+
+    /** @param proxied whether the bean has a proxy, as opposed to woven aspects */
+    static List<StartupFault> faults(Class<?> type, boolean proxied, Fencing fencing) {
+        List<StartupFault> faults = new ArrayList<>();
+        for (Method method : methods(type, each -> each.is(WhileLeader.class))) {
+            CandidateMethod task = new CandidateMethod(type, method);
+            faults.addAll(declarationFault(task)
+                    .or(() -> proxied ? selfInvocationFault(task) : Optional.empty())
+                    .map(List::of)
+                    .orElseGet(() -> fencing.checkTask(type, method)));
+        }
+        return faults;
+    }
+
+    private static Optional<StartupFault> declarationFault(CandidateMethod task) {
+        if (isTransactional(task)) {
+            return fault(
+                    task,
+                    "is @Transactional, so one transaction would span its whole loop and never commit",
+                    "Remove @Transactional from the method and its class. " + OWN_TRANSACTIONS);
+        }
+        if (annotation(task, Async.class.getName()).isPresent()) {
+            return fault(
+                    task,
+                    "is @Async, so its work could not be interrupted",
+                    "Remove @Async: a task has its own thread.");
+        }
+        // Kotlin compiles the result Nothing to Void.
+        if (!List.of(void.class, Void.class).contains(task.method().getReturnType())) {
+            return fault(
+                    task,
+                    "returns a value or suspends, so its work could outlast the call",
+                    "Return void, and block until the thread is interrupted, for example with blockLast() or runBlocking.");
+        }
+        if (Stream.of(LeaderOnly.class, Exclusive.class, RunOnce.class).anyMatch(task::is)) {
+            return fault(
+                    task,
+                    "also has @LeaderOnly, @Exclusive or @RunOnce",
+                    "Remove that annotation: a task runs on one node, and has its own name and fenced attributes.");
+        }
+        if (task.isBegunByNode()
+                || task.isMvcHandler()
+                || task.annotations().isPresent("jakarta.annotation.PostConstruct")
+                || Stream.of(OnLeaderElected.class, OnLeaderRevoked.class, OnLeaderChanged.class)
+                        .anyMatch(task::is)) {
+            return fault(
+                    task,
+                    "is also a scheduled method, listener, handler or callback, so it would run more than once",
+                    "Give the task a method of its own. For periodic work, use @LeaderOnly with @Scheduled instead.");
+        }
+        return Optional.empty();
+    }
+
+    /** A fenced task would silently write without its fence. */
+    private static Optional<StartupFault> selfInvocationFault(CandidateMethod task) {
+        Set<String> transactional = methods(task.type(), TaskChecks::isTransactional).stream()
+                .map(SelfCalls::key)
+                .collect(Collectors.toSet());
+        String called = SelfCalls.of(task.type(), transactional::contains, SelfCalls.key(task.method())::equals)
+                .get(task.method().getName());
+        if (called == null) {
+            return Optional.empty();
+        }
+        String cause = "calls the @Transactional method " + called
+                + "() of its own object. This self-invocation bypasses the proxy, and begins no transaction";
+        if (task.annotations().get(WhileLeader.class).getBoolean("fenced")) {
+            return fault(task, cause, OWN_TRANSACTIONS);
+        }
+        LOGGER.warn("The @WhileLeader method {} {}. {}", task.description(), cause, OWN_TRANSACTIONS);
+        return Optional.empty();
+    }
+
+    private static boolean isTransactional(CandidateMethod method) {
+        return annotation(method, "org.springframework.transaction.annotation.Transactional")
+                .getValue("propagation")
+                .or(() ->
+                        annotation(method, "jakarta.transaction.Transactional").getValue("value"))
+                .filter(propagation -> !WITHOUT_TRANSACTION.contains(propagation.toString()))
+                .isPresent();
+    }
+
+    /** Returns the annotation of the method, or else of its class. */
+    private static MergedAnnotation<?> annotation(CandidateMethod method, String type) {
+        return method.annotations().isPresent(type)
+                ? method.annotations().get(type)
+                : MergedAnnotations.from(method.type(), SearchStrategy.TYPE_HIERARCHY)
+                        .get(type);
+    }
+
+    private static Set<Method> methods(Class<?> type, Predicate<CandidateMethod> filter) {
+        return MethodIntrospector.selectMethods(
+                type, (MethodFilter) method -> filter.test(new CandidateMethod(type, method)));
+    }
+
+    private static Optional<StartupFault> fault(CandidateMethod task, String cause, String action) {
+        return Optional.of(new StartupFault("The @WhileLeader method " + task.description() + " " + cause, action));
+    }
+}

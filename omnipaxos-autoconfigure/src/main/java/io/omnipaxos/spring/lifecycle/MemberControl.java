@@ -1,0 +1,148 @@
+package io.omnipaxos.spring.lifecycle;
+
+import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.concurrent.ThreadStack;
+import io.omnipaxos.internal.node.ComponentProblem;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives one thread at a time access to a member's {@link Supervision}, without making a stop wait for a start. A start that outlasts
+ * the leadership is interrupted after a limit, and the member stops as soon as it returns. Thread-safe.
+ */
+final class MemberControl {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(LifecycleGroup.class);
+
+    /** How long a start may take to return before the members of lower phases stop, or after its interrupt. */
+    private static final Duration GRACE = Duration.ofMillis(500);
+
+    private final Supervision supervision;
+    private final Executor executor;
+    private final Duration startLimit;
+
+    // guarded by this
+    private @Nullable Check check;
+    private CompletableFuture<Void> lateStop = CompletableFuture.completedFuture(null);
+
+    /** A call of {@link Supervision#check}, which may start the member. */
+    private static final class Check {
+
+        private final Thread thread = Thread.currentThread();
+        private final CompletableFuture<Void> returned = new CompletableFuture<>();
+        private boolean obsolete;
+        private boolean reported;
+        private boolean interrupted;
+    }
+
+    /** @param startLimit how long a start may outlast the leadership */
+    MemberControl(Supervision supervision, Executor executor, Duration startLimit) {
+        this.supervision = supervision;
+        this.executor = executor;
+        this.startLimit = startLimit;
+    }
+
+    int phase() {
+        return supervision.member().phase();
+    }
+
+    String startDescription() {
+        return "The start of " + supervision.member().description();
+    }
+
+    /** Starts the member or checks it, unless an earlier start has not returned. */
+    void check(BooleanSupplier shouldRun) {
+        Check current = new Check();
+        synchronized (this) {
+            if (check != null || !shouldRun.getAsBoolean()) {
+                return;
+            }
+            check = current;
+        }
+        try {
+            supervision.check(System.nanoTime());
+        } catch (RuntimeException failure) {
+            LOGGER.debug("Failed to check {}", supervision.member().description(), failure);
+        } finally {
+            finish(current);
+        }
+    }
+
+    private synchronized void finish(Check current) {
+        check = null;
+        if (current.interrupted) {
+            boolean unused = Thread.interrupted();
+        }
+        current.returned.complete(null);
+    }
+
+    /** Stops the member. The result completes when the next phase may stop. */
+    synchronized CompletableFuture<Void> stop() {
+        Check current = check;
+        if (current == null) {
+            supervision.reset();
+            // A second stop must not run next to the one that followed a late start.
+            return lateStop.isDone() ? supervision.stop() : lateStop;
+        }
+        if (!current.obsolete) {
+            current.obsolete = true;
+            lateStop = current.returned.thenCompose(returned -> {
+                supervision.reset();
+                return supervision.stop();
+            });
+            unlessReturned(current, GRACE, () -> report(current));
+            unlessReturned(current, startLimit, () -> interrupt(current));
+        }
+        CompletableFuture<Void> awaited = lateStop.copy();
+        unlessReturned(current, current.reported ? Duration.ZERO : GRACE, () -> awaited.complete(null));
+        return awaited;
+    }
+
+    /** Returns whether a start has outlasted its leadership, and the member has not stopped yet. */
+    synchronized boolean isStoppingLate() {
+        return !lateStop.isDone() && !(check != null && ShutdownThreads.waitsForShutdown(check.thread));
+    }
+
+    private void unlessReturned(Check current, Duration delay, Runnable action) {
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(() -> {
+                    synchronized (this) {
+                        if (current.equals(check)) {
+                            action.run();
+                        }
+                    }
+                });
+    }
+
+    private void report(Check current) {
+        current.reported = true;
+        LOGGER.warn(
+                "{} has not returned, although the leadership has ended. The other components stop now. It is interrupted"
+                        + " after {} s, and stopped when it returns",
+                startDescription(),
+                startLimit.toSeconds(),
+                new ThreadStack(current.thread));
+    }
+
+    private void interrupt(Check current) {
+        if (!ShutdownThreads.waitsForShutdown(current.thread)) {
+            current.interrupted = true;
+            current.thread.interrupt();
+            // A loop in start() may end only when stop() clears its flag.
+            unlessReturned(
+                    current, GRACE, () -> executor.execute(supervision.member().stop()));
+        }
+    }
+
+    synchronized @Nullable ComponentProblem problem() {
+        return check != null && check.reported
+                ? ComponentProblem.ofCallback(startDescription(), false)
+                : supervision.problem();
+    }
+}

@@ -1,0 +1,82 @@
+package io.omnipaxos.spring.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.internal.node.ComponentProblem;
+import io.omnipaxos.leadership.Tenure;
+import io.omnipaxos.spring.FakeLeadership;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+
+class BlockedStartTests {
+
+    private static final Tenure TENURE = new Tenure(new Ballot(1, 1, 0, 1), 5);
+
+    private final Executor threads = new SimpleAsyncTaskExecutor();
+    private final CompletableFuture<Void> connecting = new CompletableFuture<>();
+    private final CompletableFuture<Void> connected = new CompletableFuture<>();
+    private final AtomicBoolean polls = new AtomicBoolean();
+    private final AtomicBoolean feeds = new AtomicBoolean();
+
+    @AfterEach
+    void release() {
+        connected.complete(null);
+    }
+
+    @Test
+    void otherMembersFollowTheLeadershipAndTheLateOneStopsWhenItHasStarted() {
+        LifecycleGroup group = new LifecycleGroup(FakeLeadership::new, () -> true, threads);
+        group.add(member("poller", 1, polls, () -> {}));
+        group.add(member("feed", 2, feeds, this::connect));
+        CompletableFuture<Void> started = CompletableFuture.runAsync(() -> group.elected(TENURE), threads);
+        connecting.join();
+
+        assertThat(CompletableFuture.runAsync(() -> group.revoked(TENURE, "lost"), threads))
+                .succeedsWithin(Duration.ofMinutes(1));
+        assertThat(polls).isFalse();
+        assertThat(group.problems().map(ComponentProblem::description)).containsExactly("The start of feed");
+        group.elected(TENURE);
+        assertThat(polls).isTrue();
+        group.revoked(TENURE, "lost");
+        connected.complete(null);
+        started.join();
+
+        await().untilFalse(feeds);
+        assertThat(group.problems()).isEmpty();
+    }
+
+    @Test
+    void aStartThatOutlastsTheLimitIsInterruptedAndThenStopped() {
+        AtomicBoolean interrupted = new AtomicBoolean();
+        Runnable loop = () -> {
+            connect();
+            interrupted.set(Thread.currentThread().isInterrupted());
+        };
+        Member feed = new Member("feed", 0, loop, this::release, () -> true, () -> false);
+        MemberControl control =
+                new MemberControl(new Supervision(feed, threads, Duration.ofMinutes(1)), threads, Duration.ZERO);
+        threads.execute(() -> control.check(() -> true));
+        connecting.join();
+
+        control.stop().join();
+
+        await().untilTrue(interrupted);
+    }
+
+    private void connect() {
+        connecting.complete(null);
+        connected.join();
+    }
+
+    private static Member member(String name, int phase, AtomicBoolean running, Runnable beforeStart) {
+        return new Member(name, phase, () -> running.set(true), () -> running.set(false), running::get, () -> false)
+                .beforeStart(beforeStart);
+    }
+}

@@ -1,0 +1,142 @@
+package io.omnipaxos.spring.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.OnLeaderElected;
+import io.omnipaxos.spring.WhileLeader;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+
+@SpringBootTest(classes = TestLeaderTaskTests.Application.class, properties = "relay.name=outbox")
+@AutoConfigureTestLeadership
+class TestLeaderTaskTests {
+
+    @Autowired
+    private TestLeadership leadership;
+
+    @Autowired
+    private Script script;
+
+    @BeforeEach
+    void reset() {
+        script.calls.clear();
+        script.cleanup = CompletableFuture.completedFuture(null);
+    }
+
+    @Test
+    void aTaskRunsOnceForEachTenureAfterTheCallbackOfItsBean() {
+        long first = leadership.elect().fencingToken();
+        leadership.electOther(2);
+        long second = leadership.elect().fencingToken();
+        leadership.revoke();
+
+        assertThat(script.calls)
+                .containsExactly("elected", "runs " + first, "interrupted", "elected", "runs " + second, "interrupted");
+    }
+
+    @Test
+    void aNamedTaskFollowsOnlyItsName() {
+        long token = leadership.elect("outbox").fencingToken();
+        leadership.electOther(2);
+        await().untilAsserted(() -> assertThat(script.calls).containsExactly("runs " + token));
+
+        leadership.revoke("outbox");
+
+        assertThat(script.calls).containsExactly("runs " + token, "interrupted");
+    }
+
+    @Test
+    void aHandoverInterruptsTheTaskAndWaitsForItsCleanup() {
+        script.cleanup = new CompletableFuture<>();
+        long token = leadership.elect().fencingToken();
+
+        CompletableFuture<Boolean> resigned = leadership.resign();
+
+        await().until(() -> script.calls.contains("interrupted"));
+        assertThat(leadership.holdsLease(token)).isTrue();
+        script.cleanup.complete(null);
+        assertThat(resigned.join()).isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void aTaskThatOutlastsItsTestFailsIt() {
+        script.cleanup = new CompletableFuture<>();
+        leadership.elect();
+
+        assertThatThrownBy(leadership::afterTest).hasMessageContaining("relay.run ignores its interrupt");
+
+        script.cleanup.complete(null);
+        await().untilAsserted(leadership::afterTest);
+    }
+
+    static class Script {
+
+        final List<String> calls = new CopyOnWriteArrayList<>();
+        volatile CompletableFuture<Void> cleanup;
+
+        void run(Leadership leadership) {
+            calls.add("runs " + leadership.fencingToken());
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException stopped) {
+                calls.add("interrupted");
+                cleanup.join();
+            }
+        }
+    }
+
+    /** The annotation of the class does not apply to its tasks. */
+    @LeaderOnly
+    static class Relay {
+
+        private final Script script;
+
+        Relay(Script script) {
+            this.script = script;
+        }
+
+        @WhileLeader
+        void run(Leadership leadership) {
+            script.run(leadership);
+        }
+
+        @WhileLeader(name = "${relay.name}")
+        void runNamed(Leadership leadership) {
+            script.run(leadership);
+        }
+
+        @OnLeaderElected
+        void prepare() {
+            script.calls.add("elected");
+        }
+
+        void flush() {}
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @Import(Script.class)
+    static class Application {
+
+        @Bean
+        @Lazy
+        Relay relay(Script script) {
+            return new Relay(script);
+        }
+    }
+}
