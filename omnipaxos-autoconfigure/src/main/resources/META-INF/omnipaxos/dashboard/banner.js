@@ -12,6 +12,9 @@ const UNFOLDED = 4;
 /** For each kind of problem, in the order of the banner: its label, the noun that it counts, and the state of the keys that have it. */
 const KINDS = {
   CLUSTER: ['Cluster', 'cluster problem'],
+  CALLBACK_OVERDUE: ['Callback', 'overdue callback'],
+  TASK_STUCK: ['Task', 'stuck task'],
+  TASK_FAILING: ['Task', 'failing task'],
   JOB_FAILED: ['Failed', 'failed job', 'FAILED'],
   JOB_HUNG: ['Hung', 'hung job', 'HUNG'],
   JOB_OVERDUE: ['Overdue', 'overdue job', 'OVERDUE'],
@@ -58,10 +61,11 @@ function sorted(problems) {
   return problems.toSorted((one, other) => isError(other) - isError(one) || rank(one) - rank(other) || identityOf(one).localeCompare(identityOf(other)));
 }
 
-function verdict({ leader, problemCount, counts, members, responders, recordsRuns = true, unrecordedOn = [] }, problems) {
+function verdict({ leader, problemCount, counts, members, responders, tasks, recordsRuns = true, unrecordedOn = [] }, problems) {
   // A node that has responded recently has reported the failures of its own jobs.
   const unseen = unrecordedOn.filter(node => !responders.includes(node.pid)).map(node => node.name);
-  const all = unseen.length > 0 ? 'All recorded work' : 'All work';
+  const hasUnseenTask = tasks.some(({ id }) => tasks.every(task => task.id !== id || task.state === 'STANDBY'));
+  const all = unseen.length > 0 || hasUnseenTask ? 'All recorded work' : 'All work';
   if (problems.length === 0 && leader && !recordsRuns) {
     return ['unknown', 'Jobs are not checked', `This node keeps no run records. It knows of no other problem, and ${leader.name} leads.`];
   }

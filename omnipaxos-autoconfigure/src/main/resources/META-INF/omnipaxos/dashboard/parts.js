@@ -5,8 +5,8 @@ import { inWords, moment, relative } from './text.js';
 
 /** Each tone has a symbol as well as a colour. */
 const TONES = {
-  bad: ['FAILED', 'HUNG', 'OVERDUE', 'INVALID', 'TIMED_OUT', 'INTERRUPTED', 'VACANT', 'UNREACHABLE'],
-  warn: ['MISSED', 'CANCELLED', 'REVOKED', 'STUCK'],
+  bad: ['FAILED', 'HUNG', 'OVERDUE', 'INVALID', 'TIMED_OUT', 'INTERRUPTED', 'VACANT', 'UNREACHABLE', 'RESTARTING'],
+  warn: ['MISSED', 'CANCELLED', 'REVOKED', 'STUCK', 'STOPPING'],
   good: ['OK', 'SUCCEEDED', 'COMPLETED', 'REACHABLE'],
   busy: ['RUNNING', 'HELD'],
   paused: ['PAUSED'],

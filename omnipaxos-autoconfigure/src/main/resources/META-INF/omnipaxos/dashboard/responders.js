@@ -7,7 +7,8 @@ import { read, readActionRoute, readState } from './server.js';
 
 const MEMORY_MILLIS = 30_000;
 /** The kinds of problems that are not in the log, so that not every node knows them. */
-const LOCAL_KINDS = ['LISTENER_STOPPED', 'LISTENER_FAILED', 'RUN_ONCE_UNFINISHED', 'SUPPLIER_FAILING', 'KEY_INVALID', 'JOB_OVERDUE', 'LOCK_STUCK'];
+const LOCAL_KINDS = ['LISTENER_STOPPED', 'LISTENER_FAILED', 'RUN_ONCE_UNFINISHED', 'SUPPLIER_FAILING', 'KEY_INVALID', 'JOB_OVERDUE', 'LOCK_STUCK',
+  'CALLBACK_OVERDUE', 'TASK_STUCK', 'TASK_FAILING'];
 
 /** The latest overview of each node, and the latest row of each unrecorded job from the node that runs it. */
 const overviews = new Map();
@@ -28,8 +29,9 @@ function recall(memory) {
   return new Map([...memory].map(([key, { value }]) => [key, value]));
 }
 
+/** Only the message distinguishes the problems of one node's tasks, callbacks or listeners. */
 export function identityOf({ kind, job, name, lock, id, node, message }) {
-  return JSON.stringify([kind, job, name, lock, id, node?.pid, kind === 'CLUSTER' && message]);
+  return JSON.stringify([kind, job, name, lock, id, node?.pid, (job ?? name ?? lock ?? id) === null && message]);
 }
 
 /** Drops the remembered problems, which an action may have solved. */
@@ -87,6 +89,7 @@ function clusterOf(overview) {
     now: Date.parse(overview.at),
     problems: [...problems.values()],
     problemCount: problems.size + unlisted,
+    tasks: [...recent.values()].flatMap(({ tasks = [], node }) => tasks.map(task => ({ ...task, node }))),
     responders: [...recent.keys()],
     nameOf: pid => names.get(pid) ?? (isEmbedded ? `node ${pid}` : 'a former node'),
     withNames: text => text.replace(/\b[Nn]ode (\d+)\b(?: \(([^()]+)\))?/g, (whole, pid, label) => withName(whole, names.get(Number(pid)), label)),

@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
@@ -32,7 +33,10 @@ class LoadBalancer {
             List.of("Content-Type", "Cache-Control", "Location", "Content-Security-Policy", "X-Content-Type-Options");
 
     private final List<NodeProcess> nodes;
-    private final AtomicInteger turn = new AtomicInteger();
+
+    /** Counted for each path, so that the overview soon comes from every node. Only the leader reports its task. */
+    private final Map<String, Integer> turns = new ConcurrentHashMap<>();
+
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -54,7 +58,7 @@ class LoadBalancer {
         if (request.getContentType() != null) {
             copy.header(HttpHeaders.CONTENT_TYPE, request.getContentType());
         }
-        for (NodeProcess node : runningNodes()) {
+        for (NodeProcess node : runningNodes(request.getRequestURI())) {
             try {
                 return send(copy.uri(URI.create(node.url() + target)).build());
             } catch (IOException failure) {
@@ -68,10 +72,10 @@ class LoadBalancer {
         throw new ResponseStatusException(HttpStatus.BAD_GATEWAY, "no node responds");
     }
 
-    private List<NodeProcess> runningNodes() {
+    private List<NodeProcess> runningNodes(String path) {
         List<NodeProcess> running = new ArrayList<>(nodes);
         running.removeIf(node -> node.state() != NodeProcess.State.RUNNING);
-        Collections.rotate(running, turn.getAndIncrement());
+        Collections.rotate(running, turns.merge(path, 1, Integer::sum) - 1);
         return running;
     }
 

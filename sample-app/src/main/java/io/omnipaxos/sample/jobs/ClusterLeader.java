@@ -3,6 +3,7 @@ package io.omnipaxos.sample.jobs;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
+import io.omnipaxos.spring.WhileLeader;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.stereotype.Component;
 
@@ -25,5 +26,14 @@ class ClusterLeader {
     @OnLeaderRevoked
     void revoked(Tenure tenure) {
         runs.note("revoked", tenure);
+    }
+
+    /** Stands for a loop such as an outbox relay. The end of the leadership interrupts it. */
+    @WhileLeader
+    void relay() throws InterruptedException {
+        while (true) {
+            runs.record("relay");
+            Thread.sleep(1000);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.omnipaxos.sample.jobs;
 
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.AppendException;
@@ -38,12 +39,19 @@ class Runs {
             Comparator.comparingLong(Run::at).thenComparingLong(Run::pid);
 
     private final ReplicatedMap<Run> stored;
+    private final Leadership cluster;
     private final Leaderships leaderships;
     private final long pid;
     private final Map<String, NavigableSet<Run>> recent = new HashMap<>();
 
-    Runs(ReplicatedMaps maps, ReplicatedMap<Settlement> settlements, Leaderships leaderships, NodeSettings node) {
+    Runs(
+            ReplicatedMaps maps,
+            ReplicatedMap<Settlement> settlements,
+            Leadership cluster,
+            Leaderships leaderships,
+            NodeSettings node) {
         this.stored = maps.get("runs", Run.class);
+        this.cluster = cluster;
         this.leaderships = leaderships;
         this.pid = node.pid();
         watch(stored, run -> run);
@@ -53,9 +61,10 @@ class Runs {
                         "settlements", done.pid(), done.token(), done.at().toEpochMilli()));
     }
 
-    /** Records a run of the calling job. The write is fenced, so the run of a deposed holder is rejected. */
+    /** Records a run of the calling job or task. The write is fenced, so the run of a deposed holder is rejected. */
     void record(String job) {
-        Run run = new Run(job, pid, leaderships.currentFence().orElseThrow().token(), System.currentTimeMillis());
+        long token = leaderships.currentFence().map(fence -> fence.token()).orElseGet(cluster::fencingToken);
+        Run run = new Run(job, pid, token, System.currentTimeMillis());
         try {
             // Keys are reused, which bounds the map.
             stored.put(job + "-" + pid + "-" + run.at() / 1000 % KEPT, run);

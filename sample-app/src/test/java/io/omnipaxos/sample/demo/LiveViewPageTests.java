@@ -44,6 +44,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.http.ResponseEntity;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The live view in a real browser, behind a context path, for the states that the test gives its node. */
@@ -184,6 +185,50 @@ class LiveViewPageTests {
         view.awaitText("#banner", "All recorded work is running", "Open this page on app-1");
         change("/overview", overview -> overview.put("recordsRuns", false));
         view.awaitText(".banner.unknown", "Jobs are not checked", "no run records");
+    }
+
+    @Test
+    void aLeaderTaskIsShownOnTheNodeThatRunsIt() throws Exception {
+        change("/overview", overview -> overview.put("problemCount", 0).putArray("problems"));
+        visit("");
+        view.awaitText("#jobs", "billing");
+        assertThat(view.count("#tasks")).isZero();
+
+        reportTask(2, task -> task.put("state", "STANDBY"));
+        view.awaitText("#tasks", "Standbyapp-2");
+        assertThat(view.text("#summary")).isEqualTo("All recorded work is running");
+
+        reportTask(1, task -> task.put("state", "RUNNING").put("fencingToken", 7));
+        view.eventually(() -> assertThat(view.text("#tasks td")).isEqualTo("relay|Running|app-1|Cluster leader|7"));
+        assertThat(view.text("#summary")).isEqualTo("All work is running");
+
+        reportTask(2, task -> task.put("state", "RUNNING").put("fencingToken", 8));
+        view.eventually(() -> assertThat(view.text("#tasks td")).isEqualTo("relay|Running|app-2|Cluster leader|8"));
+
+        reportTask(2, task -> task.put("state", "RESTARTING").put("failures", 3).put("lastFailure", MARKUP));
+        view.awaitText("#tasks", "Restarting", MARKUP, "3 failures in a row");
+    }
+
+    @Test
+    void theBannerKeepsEachProblemOfANodesTasksAndCallbacks() throws Exception {
+        change("/overview", overview -> {
+            ObjectNode template = (ObjectNode) overview.at("/problems/4");
+            template.put("severity", "ERROR").set("node", overview.get("node"));
+            ArrayNode problems = overview.put("problemCount", 4).putArray("problems");
+            for (String kind : List.of("TASK_FAILING", "TASK_FAILING", "TASK_STUCK", "CALLBACK_OVERDUE")) {
+                problems.add(template.deepCopy().put("kind", kind).put("message", "method " + problems.size()));
+            }
+        });
+        visit("");
+        view.awaitText("#banner", "1 overdue callback, 1 stuck task, 2 failing tasks");
+
+        change("/overview", overview -> {
+            overview.putObject("node").put("pid", 1).put("name", "app-1");
+            overview.put("problemCount", 0).putArray("problems");
+        });
+
+        view.awaitText("#source", "via 2 nodes");
+        assertThat(view.text(".problems .badge")).isEqualTo("Callback|Task|Task|Task");
     }
 
     @Test
@@ -487,6 +532,13 @@ class LiveViewPageTests {
         assertThat(browser.evaluate("document.documentElement.scrollWidth - document.documentElement.clientWidth"))
                 .as(page)
                 .isEqualTo("0");
+    }
+
+    private static void reportTask(int pid, Consumer<ObjectNode> state) {
+        change("/overview", overview -> {
+            overview.putObject("node").put("pid", pid).put("name", "app-" + pid);
+            state.accept(overview.putArray("tasks").addObject().put("id", "relay"));
+        });
     }
 
     private static void change(String pointer, Consumer<ObjectNode> edit) {
