@@ -185,7 +185,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     }
 
     private void startOnDemand(Managed own) {
-        if (!refreshed && isTrainingRun()) {
+        if (!refreshed && !running && isTrainingRun()) {
             throw new AppendException(
                     AppendException.Outcome.NO_LEADER,
                     "the node does not start during AOT processing, or before the context exits or takes a checkpoint on"
@@ -204,11 +204,11 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
     }
 
-    private boolean isTrainingRun() {
-        return !running
-                && (SpringProperties.getFlag("spring.aot.processing")
-                        || "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.checkpoint"))
-                        || "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit")));
+    /** Whether this process prepares an image or an archive. A process that is restored from a checkpoint still reports that. */
+    public static boolean isTrainingRun() {
+        return SpringProperties.getFlag("spring.aot.processing")
+                || "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.checkpoint"))
+                || "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
     }
 
     private void awaitLog(Managed own, int level) {

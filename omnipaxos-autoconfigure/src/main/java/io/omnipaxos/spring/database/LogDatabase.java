@@ -2,6 +2,7 @@ package io.omnipaxos.spring.database;
 
 import io.omnipaxos.database.LogTables;
 import io.omnipaxos.internal.jdbc.Pools;
+import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,8 +12,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.function.SingletonSupplier;
 
-/** The database that holds the log, with tables that are ready for use. */
+/** The database that holds the log, with tables that are ready for use. A training run that cannot connect leaves that to {@link #open}. */
 public final class LogDatabase {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDatabase.class);
@@ -29,11 +31,14 @@ public final class LogDatabase {
     }
 
     private final DataSource dataSource;
-    private final Platform platform;
-    private final TableNames names;
-    private final Map<Table, String> keys;
-    private final boolean hasLockTable;
-    private final boolean fencesInSlots;
+    private final SingletonSupplier<Tables> tables;
+
+    private record Tables(
+            Platform platform,
+            TableNames names,
+            Map<Table, String> keys,
+            boolean hasLockTable,
+            boolean fencesInSlots) {}
 
     /**
      * Creates or checks the tables.
@@ -58,27 +63,46 @@ public final class LogDatabase {
             SchemaInitialization initialization,
             @Nullable String clusterId) {
         this.dataSource = dataSource;
+        this.tables = SingletonSupplier.of(() -> prepare(dataSource, tablePrefix, initialization, clusterId));
+        try {
+            tables.obtain();
+        } catch (OmniPaxosStartupException fault) {
+            // Only a failure to connect has a cause.
+            if (fault.getCause() == null || !NodeLifespan.isTrainingRun()) {
+                throw fault;
+            }
+            LOG.info(
+                    "The tables are checked when the node starts, because this is a training run. {}",
+                    fault.getMessage());
+        }
+    }
+
+    private static Tables prepare(
+            DataSource dataSource,
+            String tablePrefix,
+            SchemaInitialization initialization,
+            @Nullable String clusterId) {
         try (Connection connection = dataSource.getConnection()) {
-            platform = Platform.of(connection.getMetaData().getDatabaseProductName());
+            Platform platform = Platform.of(connection.getMetaData().getDatabaseProductName());
             boolean create = initialization == SchemaInitialization.ALWAYS
                     || (initialization == SchemaInitialization.EMBEDDED
                             && String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:"));
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(true);
-            names = TableNames.resolve(dataSource, connection, platform, tablePrefix, clusterId);
+            TableNames names = TableNames.resolve(dataSource, connection, platform, tablePrefix, clusterId);
             Schema schema = new Schema(connection, platform, tablePrefix, names);
             schema.prepare(create);
             schema.verifyBinaryValues();
-            keys = Keys.verify(connection, names);
+            Map<Table, String> keys = Keys.verify(connection, names);
             String noLockTable = schema.prepareLockTable(create);
-            hasLockTable = noLockTable == null;
-            fencesInSlots = platform == Platform.POSTGRESQL && Pools.isUnmodified(dataSource);
+            boolean fencesInSlots = platform == Platform.POSTGRESQL && Pools.isUnmodified(dataSource);
             if (noLockTable != null) {
                 LOG.info("{}", noLockTable);
             }
             ServerChecks.run(connection, platform, names).forEach(warning -> LOG.warn("{}", warning));
             connection.setAutoCommit(autoCommit);
             LOG.info("Database mode uses the tables {}*", names.qualifiedPrefix());
+            return new Tables(platform, names, keys, noLockTable == null, fencesInSlots);
         } catch (OmniPaxosStartupException fault) {
             throw fault;
         } catch (SQLException | RuntimeException failure) {
@@ -106,19 +130,21 @@ public final class LogDatabase {
      * @param exclusive whether a cluster that another application created is refused
      */
     public LogTables open(String clusterId, String application, boolean exclusive, Duration lease) {
+        Tables ready = tables.obtain();
         // A renewal that times out can be repeated within the lease. H2 is for development, where a process may be
         // slow.
-        Duration timeout =
-                platform == Platform.H2 ? H2_TIMEOUT : Duration.ofSeconds(Math.max(1, lease.toSeconds() * 2 / 5));
+        Duration timeout = ready.platform() == Platform.H2
+                ? H2_TIMEOUT
+                : Duration.ofSeconds(Math.max(1, lease.toSeconds() * 2 / 5));
         return new JdbcLogTables(
                 new ReservedConnection(dataSource, timeout),
-                platform,
-                names,
-                keys,
+                ready.platform(),
+                ready.names(),
+                ready.keys(),
                 clusterId,
                 application,
                 exclusive,
-                hasLockTable);
+                ready.hasLockTable());
     }
 
     /**
@@ -128,6 +154,9 @@ public final class LogDatabase {
      */
     @Deprecated(since = "0.6.0")
     public @Nullable String prefixForFencing(DataSource transactional) {
-        return fencesInSlots && transactional == dataSource ? names.qualifiedPrefix() : null;
+        Tables ready = tables.obtain();
+        return ready.fencesInSlots() && transactional == dataSource
+                ? ready.names().qualifiedPrefix()
+                : null;
     }
 }

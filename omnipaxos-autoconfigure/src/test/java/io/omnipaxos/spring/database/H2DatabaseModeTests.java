@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -8,9 +9,14 @@ import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosDataSource;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.node.RestartableNode;
+import java.time.Duration;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -20,6 +26,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -99,6 +106,31 @@ class H2DatabaseModeTests extends DatabaseModeContract {
                         .map()
                         .get("key"))
                 .contains("orders");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.context.exit", "spring.context.checkpoint"})
+    void trainingRunNeedsNoDatabaseUntilTheNodeStarts(String property) {
+        DataSource absent = new DriverManagerDataSource(url() + ";IFEXISTS=TRUE");
+        Supplier<LogDatabase> bean = () -> new LogDatabase(absent, prefix, LogDatabase.SchemaInitialization.NEVER);
+        assertThatThrownBy(bean::get).hasMessageContaining("cannot connect");
+
+        SpringProperties.setProperty(property, "onRefresh");
+        try {
+            LogDatabase database = bean.get();
+            ThrowingCallable open = () ->
+                    database.open("a", "app", true, Duration.ofSeconds(30)).close();
+            assertThatThrownBy(open).hasMessageContaining("cannot connect");
+
+            jdbc().execute("SELECT 1");
+            assertThatThrownBy(open).hasMessageContaining("cannot use the table");
+            assertThatThrownBy(bean::get).hasMessageContaining("cannot use the table");
+
+            new LogDatabase(absent, prefix, LogDatabase.SchemaInitialization.ALWAYS);
+            assertThatNoException().isThrownBy(open);
+        } finally {
+            SpringProperties.setProperty(property, null);
+        }
     }
 
     @Test
