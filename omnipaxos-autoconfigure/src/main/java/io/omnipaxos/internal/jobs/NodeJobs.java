@@ -60,6 +60,7 @@ public final class NodeJobs implements AutoCloseable {
     private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
     private volatile Clock clock;
+    private volatile @Nullable ForeignLeaderWatch foreignLeader;
     private long ticks;
 
     /**
@@ -101,6 +102,11 @@ public final class NodeJobs implements AutoCloseable {
     /** The executor on which Spring's timers of recorded schedules can run, so that a busy scheduler does not delay them. */
     public @Nullable ScheduledExecutorService timer() {
         return timer;
+    }
+
+    /** For an application that only its jobs distinguish from another one in the same database. */
+    public void watchForForeignLeader() {
+        foreignLeader = new ForeignLeaderWatch();
     }
 
     // Declarations
@@ -278,6 +284,10 @@ public final class NodeJobs implements AutoCloseable {
         ticker.tick(clock);
         if (++ticks % TICKS_PER_CLEANUP == 0) {
             environment.execute(this::removeExpiredRecords);
+        }
+        ForeignLeaderWatch watch = foreignLeader;
+        if (watch != null && ticks % ForeignLeaderWatch.TICKS_PER_CHECK == 0) {
+            environment.execute(() -> watch.check(jobs, names(), environment.records()));
         }
     }
 

@@ -10,7 +10,6 @@ import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.OmniPaxosDataSource;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.binding.PropertyBinder;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.database.LogDatabase;
 import io.omnipaxos.spring.node.ContextServices;
@@ -29,7 +28,6 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
@@ -130,18 +128,15 @@ class DatabaseConfiguration {
                 });
         ShutdownBudget.warn(omniPaxosNodeSettings, context);
         IgnoredProperties.warn(environment, "database", EMBEDDED_ONLY);
-        boolean hasDefaultClusterId = PropertyBinder.of(environment)
-                .bind("omnipaxos.cluster-id", String.class)
-                .orElse("")
-                .isEmpty();
+        DefaultCluster defaultCluster = new DefaultCluster(context);
         Supplier<OmniPaxosNode> nodes = () -> OmniPaxosNode.onDatabase(
                 omniPaxosNodeSettings,
                 omniPaxosLogDatabase
                         .getObject()
                         .open(
                                 omniPaxosNodeSettings.clusterId(),
-                                applicationName(context),
-                                hasDefaultClusterId,
+                                defaultCluster.applicationName(),
+                                defaultCluster.isUsed(),
                                 omniPaxosNodeSettings.leaseDuration()),
                 omniPaxosDerivedSettings.ownAdvertisedUrl(),
                 new SecureRandom(),
@@ -160,16 +155,6 @@ class DatabaseConfiguration {
         return ClassUtils.isPresent(poolLifecycle, loader)
                 ? List.of(LogDatabase.class, ClassUtils.resolveClassName(poolLifecycle, loader))
                 : List.of(LogDatabase.class);
-    }
-
-    /** An application without a name is known by its package. */
-    private static String applicationName(ApplicationContext context) {
-        String name = context.getEnvironment()
-                .getProperty("spring.application.name", "")
-                .strip();
-        return name.isEmpty() && AutoConfigurationPackages.has(context)
-                ? AutoConfigurationPackages.get(context).get(0)
-                : name;
     }
 
     static final class Scripts implements RuntimeHintsRegistrar {

@@ -99,12 +99,13 @@ class JobConfiguration {
             NodeDirectory omniPaxosNodeDirectory,
             Leadership omniPaxosLeadership,
             Leaderships omniPaxosLeaderships,
-            LeaderOnlyCalls omniPaxosLeaderOnlyCalls) {
+            LeaderOnlyCalls omniPaxosLeaderOnlyCalls,
+            ConfigurableApplicationContext context) {
         OmniPaxosProperties.Scheduling properties =
                 omniPaxosDerivedSettings.properties().scheduling();
         ServiceLog log = omniPaxosLeadership instanceof NeverLeader ? new NoServiceLog() : omniPaxosNode.getIfUnique();
         boolean withoutNode = log instanceof NoServiceLog || log instanceof MemoryLog;
-        return log == null
+        ScheduledJobs jobs = log == null
                         || Boolean.FALSE.equals(properties.recordRuns())
                         || !(withoutNode || omniPaxosTimers.areRecorded())
                 ? null
@@ -117,6 +118,12 @@ class JobConfiguration {
                         properties.gracePeriod(),
                         omniPaxosNodeDirectory,
                         pid -> log instanceof RestartableNode node && isInContact(node, pid, omniPaxosDerivedSettings));
+        if (jobs != null
+                && omniPaxosDerivedSettings.properties().mode() == OmniPaxosProperties.Mode.DATABASE
+                && new DefaultCluster(context).isUsedWithoutName()) {
+            jobs.node().watchForForeignLeader();
+        }
+        return jobs;
     }
 
     /** A request to a paused node fails only at its timeout, so the node must also have responded recently. */

@@ -39,6 +39,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -73,8 +74,13 @@ class NodeConfiguration {
     StorageFactory omniPaxosStorageFactory(
             DerivedSettings omniPaxosDerivedSettings,
             NodeSettings omniPaxosNodeSettings,
-            OmniPaxosConnectionDetails omniPaxosConnectionDetails) {
-        return PropertiesStorage.factory(omniPaxosDerivedSettings, omniPaxosNodeSettings, omniPaxosConnectionDetails);
+            OmniPaxosConnectionDetails omniPaxosConnectionDetails,
+            ApplicationContext context) {
+        return PropertiesStorage.factory(
+                omniPaxosDerivedSettings,
+                omniPaxosNodeSettings,
+                omniPaxosConnectionDetails,
+                new DefaultCluster(context));
     }
 
     @Bean

@@ -29,16 +29,20 @@ final class PropertiesStorage {
     private PropertiesStorage() {}
 
     static StorageFactory factory(
-            DerivedSettings settings, NodeSettings node, OmniPaxosConnectionDetails connectionDetails) {
+            DerivedSettings settings,
+            NodeSettings node,
+            OmniPaxosConnectionDetails connectionDetails,
+            DefaultCluster cluster) {
         return switch (settings.properties().storage().type()) {
-            case FILE -> files(settings.storageDirectory().toAbsolutePath().normalize(), node, connectionDetails);
+            case FILE ->
+                files(settings.storageDirectory().toAbsolutePath().normalize(), node, connectionDetails, cluster);
             case REDIS -> throw withoutRedis();
             case MEMORY -> memory(settings, node);
         };
     }
 
     private static StorageFactory files(
-            Path directory, NodeSettings node, OmniPaxosConnectionDetails connectionDetails) {
+            Path directory, NodeSettings node, OmniPaxosConnectionDetails connectionDetails, DefaultCluster cluster) {
         boolean mayBeEmptied = TemporaryDirectory.contains(directory);
         if (mayBeEmptied) {
             PeerAddressChecks.elsewhere(connectionDetails).ifPresent(peer -> refuse(directory, peer));
@@ -55,7 +59,9 @@ final class PropertiesStorage {
             } else {
                 LOGGER.info("Node {} has its files in {}", node.pid(), directory);
             }
-            return FileStorage.open(files);
+            Storage storage = FileStorage.open(files);
+            cluster.checkOwner(directory, node.clusterId());
+            return storage;
         };
     }
 

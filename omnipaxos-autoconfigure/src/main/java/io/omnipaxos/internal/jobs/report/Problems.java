@@ -53,7 +53,8 @@ final class Problems {
                         ? "its leader does not list it with this schedule. Make the key supplier return the same keys on all"
                                 + " nodes"
                         : "its leader does not declare it with this schedule. Deploy it on all nodes, or use"
-                                + " @LeaderOnly(name = \"...\") with a name that only the nodes with this job declare";
+                                + " @LeaderOnly(name = \"...\") with a name that only the nodes with this job declare."
+                                + " If the leader is another application, give this one its own omnipaxos.cluster-id";
             case NOT_STARTED ->
                 "its leader does not start it. The log and the health details of that node have the cause";
             case SCHEDULER_BUSY ->
