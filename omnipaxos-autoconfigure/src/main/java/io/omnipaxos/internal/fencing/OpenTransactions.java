@@ -103,7 +103,7 @@ final class OpenTransactions {
 
         private final Grant grant;
         private final boolean isJoined;
-        private volatile @Nullable Long lapsedAtNanos;
+        private volatile Suspensions.@Nullable Timer lapse;
 
         Watch(Grant grant, boolean isJoined) {
             this.grant = grant;
@@ -114,21 +114,21 @@ final class OpenTransactions {
         boolean isOverdue(long nowNanos, boolean atOnce) {
             LeaseState state = grant.stateOfTransaction(isJoined);
             if (state == LeaseState.HELD) {
-                lapsedAtNanos = null;
+                lapse = null;
                 return false;
             }
-            Long since = lapsedAtNanos;
-            if (since == null) {
-                since = nowNanos;
-                lapsedAtNanos = since;
+            Suspensions.Timer timer = lapse;
+            if (timer == null) {
+                timer = new Suspensions.Timer(nowNanos);
+                lapse = timer;
             }
-            return atOnce || nowNanos - since >= timeToComplete(state).toNanos();
+            return atOnce
+                    || (state == LeaseState.SUSPENDED
+                            ? timer.hasExpired(nowNanos)
+                            : nowNanos - timer.startNanos >= timeToComplete().toNanos());
         }
 
-        private Duration timeToComplete(LeaseState state) {
-            if (state == LeaseState.SUSPENDED) {
-                return Suspensions.LIMIT;
-            }
+        private Duration timeToComplete() {
             return grant.isStopped() || grant.resource.kind() == Resource.Kind.LOCK
                     ? TIME_TO_ROLL_BACK
                     : TIME_TO_COMMIT;

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 /** Lets running work wait until its suspended leadership or lock has resumed or ended. Loads without Spring JDBC. */
 public final class Suspensions {
 
-    /** Covers an outage of 30 s and the reconnection. A holder that is cut off blocks its successor for no longer. */
-    static final Duration LIMIT = Duration.ofSeconds(45);
+    /** Covers an outage of 30 s and the reconnection. A running holder that is cut off blocks its successor for no longer. */
+    private static final Duration LIMIT = Duration.ofSeconds(45);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final Executor NEXT_POLL = CompletableFuture.delayedExecutor(POLL_NANOS, TimeUnit.NANOSECONDS);
@@ -22,9 +22,9 @@ public final class Suspensions {
 
     /** Returns the state once it is decided, the limit has passed or the thread is interrupted. */
     public static LeaseState await(Supplier<LeaseState> states) {
-        long start = System.nanoTime();
+        Timer timer = new Timer(System.nanoTime());
         LeaseState state = states.get();
-        while (mustWait(state, start) && !Thread.currentThread().isInterrupted()) {
+        while (mustWait(state, timer) && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(POLL_NANOS);
             state = states.get();
         }
@@ -45,20 +45,43 @@ public final class Suspensions {
     /** Completes with whether a lock is held, after the same wait as {@link #await}. */
     public static CompletableFuture<Boolean> decision(FencedLock lock) {
         CompletableFuture<Boolean> held = new CompletableFuture<>();
-        poll(lock, System.nanoTime(), held);
+        poll(lock, new Timer(System.nanoTime()), held);
         return held;
     }
 
-    private static void poll(FencedLock lock, long startNanos, CompletableFuture<Boolean> held) {
+    private static void poll(FencedLock lock, Timer timer, CompletableFuture<Boolean> held) {
         LeaseState state = lock.leaseState();
-        if (mustWait(state, startNanos)) {
-            NEXT_POLL.execute(() -> poll(lock, startNanos, held));
+        if (mustWait(state, timer)) {
+            NEXT_POLL.execute(() -> poll(lock, timer, held));
         } else {
             held.complete(state == LeaseState.HELD);
         }
     }
 
-    private static boolean mustWait(LeaseState state, long startNanos) {
-        return state == LeaseState.SUSPENDED && System.nanoTime() - startNanos < LIMIT.toNanos();
+    private static boolean mustWait(LeaseState state, Timer timer) {
+        return state == LeaseState.SUSPENDED && !timer.hasExpired(System.nanoTime());
+    }
+
+    /** Times one suspension. A paused process cannot renew its lease, so a pause counts only briefly. Thread-safe. */
+    static final class Timer {
+
+        /** Not zero, so that a process which keeps pausing still reaches the limit. */
+        private static final long MAX_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+        final long startNanos;
+        private long lastNanos;
+        private long countedNanos;
+
+        Timer(long nowNanos) {
+            startNanos = nowNanos;
+            lastNanos = nowNanos;
+        }
+
+        /** Must be called at least twice a second, because a longer interval is taken for a pause. */
+        synchronized boolean hasExpired(long nowNanos) {
+            countedNanos += Math.min(nowNanos - lastNanos, MAX_STEP_NANOS);
+            lastNanos = nowNanos;
+            return countedNanos >= LIMIT.toNanos();
+        }
     }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,14 +41,43 @@ class OpenTransactionsTests {
     void eachSuspensionMayLastFortyFiveSeconds() {
         entry.watch(grant(Resource.Kind.LOCK), false);
         state.set(LeaseState.SUSPENDED);
-        assertThat(abortsAt(0, 44)).isZero();
+        assertThat(abortsBetween(0, 44)).isZero();
         state.set(LeaseState.HELD);
         assertThat(abortsAt(45)).isZero();
 
         state.set(LeaseState.SUSPENDED);
 
-        assertThat(abortsAt(100, 144)).isZero();
-        assertThat(abortsAt(145)).isOne();
+        assertThat(abortsBetween(100, 144)).isZero();
+        assertThat(abortsBetween(144, 145)).isOne();
+    }
+
+    @Test
+    void pausesOfTheProcessLeaveASuspendedLockTimeToResume() {
+        entry.watch(grant(Resource.Kind.LOCK), false);
+        state.set(LeaseState.SUSPENDED);
+
+        assertThat(abortsAt(0, 8, 16, 24, 32, 40, 48, 56, 600)).isZero();
+        assertThat(abortsBetween(600, 645)).isOne();
+    }
+
+    @Test
+    void suspensionAlsoEndsInAProcessThatKeepsPausing() {
+        entry.watch(grant(Resource.Kind.LOCK), false);
+        state.set(LeaseState.SUSPENDED);
+
+        assertThat(abortsAt(LongStream.rangeClosed(0, 90).map(step -> 8 * step).toArray()))
+                .isOne();
+    }
+
+    @Test
+    void pausesCountOnceTheGrantHasEnded() {
+        entry.watch(grant(Resource.Kind.LEADER), false);
+        state.set(LeaseState.SUSPENDED);
+        assertThat(abortsAt(0, 60)).isZero();
+
+        state.set(LeaseState.ENDED);
+
+        assertThat(abortsAt(60)).isOne();
     }
 
     @Test
@@ -110,6 +140,14 @@ class OpenTransactionsTests {
         open.close();
 
         assertThat(aborts).hasValue(1);
+    }
+
+    /** Checks as often as a running process does. */
+    private int abortsBetween(long firstSecond, long lastSecond) {
+        for (long millis = firstSecond * 1000; millis <= lastSecond * 1000; millis += 250) {
+            open.check(Duration.ofMillis(millis).toNanos());
+        }
+        return aborts.get();
     }
 
     private int abortsAt(long... seconds) {
