@@ -19,6 +19,10 @@ public final class CurrentTransaction {
 
     private CurrentTransaction() {}
 
+    public static boolean isActive() {
+        return SUPPORTED && TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
     /** Makes the commit fail if the database would silently roll back instead. The message begins with {@code work}. */
     public static void failSilentRollback(String work) {
         if (JDBC_PRESENT) {

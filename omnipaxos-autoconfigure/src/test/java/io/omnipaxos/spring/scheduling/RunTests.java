@@ -33,12 +33,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -57,6 +60,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
 
 /** The life of a run on a real node, with Spring's schedulers and advice. */
@@ -153,6 +157,45 @@ class RunTests {
 
         assertThat(stopped(job).outcome()).isEqualTo(Outcome.TIMED_OUT);
         assertThat(CALLS).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "async", "endless"})
+    @ExtendWith(OutputCaptureExtension.class)
+    void aCancelledRunIsNoUnexpectedError(String job, CapturedOutput output) {
+        if (!job.equals("endless")) {
+            STEPS.add(new CountDownLatch(1)::await);
+        }
+        Run run = started(job);
+
+        run.stop(Outcome.CANCELLED);
+
+        assertThat(result(job, run).outcome()).isEqualTo(Outcome.CANCELLED);
+        awaitErrorHandlers();
+        assertThat(output).doesNotContain("Unexpected");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aTimeoutReachesTheErrorHandler(CapturedOutput output) {
+        STEPS.add(new CountDownLatch(1)::await);
+
+        stopped("plain");
+
+        awaitErrorHandlers();
+        assertThat(output).contains("Unexpected error");
+    }
+
+    @Test
+    void aCancelledRunRollsBackTheTransactionOfItsScheduler() {
+        STEPS.add(new CountDownLatch(1)::await);
+        Run run = started("inSchedulersTransaction");
+
+        run.stop(Outcome.CANCELLED);
+
+        result("inSchedulersTransaction", run);
+        long next = run("inSchedulersTransaction").claim().scheduledAt();
+        assertThat(invoices()).containsExactly(next);
     }
 
     @Test
@@ -266,6 +309,11 @@ class RunTests {
         return activeRuns(job).get(0);
     }
 
+    /** The scheduler and the executor each have one thread. */
+    private static void awaitErrorHandlers() {
+        run("async");
+    }
+
     private static RunRecord stopped(String job) {
         Run run = started(job);
         assertThat(run.stop(Outcome.TIMED_OUT)).isTrue();
@@ -348,6 +396,12 @@ class RunTests {
     }
 
     static class Jobs {
+
+        @LeaderOnly
+        @Scheduled(cron = RARELY, scheduler = "inTransaction")
+        void inSchedulersTransaction() {
+            bill();
+        }
 
         @LeaderOnly
         @Scheduled(cron = RARELY)
@@ -474,6 +528,11 @@ class RunTests {
         @Bean
         ThreadPoolTaskScheduler ofFrequent() {
             return new ThreadPoolTaskScheduler();
+        }
+
+        @Bean
+        ThreadPoolTaskScheduler inTransaction(DataSourceTransactionManager manager) {
+            return wrapping(task -> new TransactionTemplate(manager).executeWithoutResult(status -> task.run()));
         }
 
         @Bean

@@ -39,6 +39,7 @@ final class ReactiveCalls {
             return work.contextWrite(context -> context.put(WorkContextAccessor.KEY, ofRun))
                     .takeUntilOther(stop.asMono().publishOn(Schedulers.boundedElastic()))
                     .doOnError(failure::set)
+                    .onErrorComplete(call::isCancellation)
                     .doFinally(signal -> call.unsubscribed(failure.get()));
         });
     }

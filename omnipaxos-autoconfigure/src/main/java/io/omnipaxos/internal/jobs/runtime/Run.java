@@ -99,7 +99,7 @@ public final class Run {
         });
     }
 
-    /** Calls the method on this thread, unless the run was stopped or returned. What it throws reaches the scheduler. */
+    /** Calls the method on this thread, unless the run was stopped or returned. A failure reaches the scheduler. */
     @SuppressWarnings("try")
     public void call() {
         RunCall call;
@@ -162,7 +162,7 @@ public final class Run {
             stopReason = reason;
             stopped = List.copyOf(calls);
         }
-        stopped.forEach(RunCall::stop);
+        stopped.forEach(call -> call.stop(reason == Outcome.CANCELLED));
         update();
         return true;
     }

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.jobs.runtime;
 import io.omnipaxos.internal.fencing.JobRun;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.spring.guard.CallObserver;
@@ -65,6 +66,7 @@ public final class RunCall implements CallObserver, JobRun {
     private @Nullable Throwable doubt;
     private Attempt attempt;
     private boolean barred;
+    private volatile boolean cancelled;
     private @Nullable Throwable failure;
     private long lastActiveNanos;
     private volatile @Nullable String traceId;
@@ -101,7 +103,9 @@ public final class RunCall implements CallObserver, JobRun {
             }
         } catch (Throwable failed) {
             thrown = failed;
-            throw failed;
+            if (!isCancellation(failed)) {
+                throw failed;
+            }
         } finally {
             leave(thrown, true);
         }
@@ -114,10 +118,21 @@ public final class RunCall implements CallObserver, JobRun {
             return enter(true) ? invocation.proceed() : null;
         } catch (Throwable failed) {
             thrown = failed;
-            throw failed;
+            if (!isCancellation(failed)) {
+                throw failed;
+            }
+            return null;
         } finally {
             leave(thrown, false);
         }
+    }
+
+    /**
+     * Whether an exception only ends a cancelled run. The record shows it, and Spring's error handlers would report it as unexpected. A
+     * transaction around the call still needs it to roll back.
+     */
+    public boolean isCancellation(Throwable thrown) {
+        return cancelled && thrown instanceof Exception && !CurrentTransaction.isActive();
     }
 
     private boolean enter(boolean executor) {
@@ -171,7 +186,8 @@ public final class RunCall implements CallObserver, JobRun {
     }
 
     /** Interrupts a thread only while it is in this call. */
-    void stop() {
+    void stop(boolean byOperator) {
+        cancelled = byOperator;
         synchronized (this) {
             barred = true;
             interruptedThreads.addAll(threads);
