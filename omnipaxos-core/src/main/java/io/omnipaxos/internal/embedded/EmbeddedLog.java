@@ -337,6 +337,9 @@ final class EmbeddedLog implements Log, Notice.Visitor {
 
     private void synced(long nanos) {
         diskWatch.written(nanos, host.nanos());
+        if (nanos > settings.electionTimeout().toNanos()) {
+            leaderlessWatch.writeWasSlow();
+        }
         runtime.observer().synced(Duration.ofNanos(nanos));
     }
 

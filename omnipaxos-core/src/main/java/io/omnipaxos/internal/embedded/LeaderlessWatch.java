@@ -25,11 +25,17 @@ final class LeaderlessWatch {
     private String present = "";
     private Duration presentSince = Duration.ZERO;
     private @Nullable String told;
+    private volatile boolean hadSlowWrite;
 
     /** @param patience for how long there may be none for the same reason before anything is said */
     LeaderlessWatch(long pid, Duration patience) {
         this.pid = pid;
         this.patience = patience;
+    }
+
+    /** Notes a write that took too long for a candidate. It applies until there is a leader, so that the reason is stable. Any thread. */
+    void writeWasSlow() {
+        hadSlowWrite = true;
     }
 
     /**
@@ -48,6 +54,7 @@ final class LeaderlessWatch {
         if (leaderless == null || candidacy == Candidacy.ENDED) {
             present = "";
             told = null;
+            hadSlowWrite = false;
             return null;
         }
         String reason = reason(candidacy, configuration, connections.get());
@@ -77,10 +84,13 @@ final class LeaderlessWatch {
         if (candidacy == Candidacy.RESTRICTED) {
             return "this node may not vote yet; the advice in its log and at the endpoint says what it waits for";
         }
+        if (hadSlowWrite && candidacy == Candidacy.STANDS) {
+            return "a write to its storage took longer than the election timeout, so check the disks of all nodes";
+        }
         return candidacy == Candidacy.NOT_YET
                 ? "this node is not a candidate: its application has not started yet, or"
                         + " omnipaxos.participate is false"
-                : "this node reaches enough others, so check their logs, and whether omnipaxos.participate"
+                : "this node reaches enough others, so check their logs and disks, and whether omnipaxos.participate"
                         + " is false on all that are up to date";
     }
 }

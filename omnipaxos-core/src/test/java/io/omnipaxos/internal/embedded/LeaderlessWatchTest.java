@@ -70,6 +70,21 @@ class LeaderlessWatchTest {
     }
 
     @Test
+    void blamesASlowDiskUntilThereWasALeader() {
+        Map<Long, PeerConnection> enough = Map.of(2L, REACHED);
+        watch.writeWasSlow();
+
+        assertThat(watch.news(Duration.ZERO, STANDS, THREE, () -> enough)).isNull();
+        assertThat(watch.news(LONG, STANDS, THREE, () -> enough))
+                .contains("a write to its storage")
+                .doesNotContain("omnipaxos.participate");
+
+        assertThat(watch.news(null, STANDS, THREE, () -> enough)).isNull();
+        assertThat(watch.news(Duration.ZERO, STANDS, THREE, () -> enough)).isNull();
+        assertThat(watch.news(LONG, STANDS, THREE, () -> enough)).contains("this node reaches enough others");
+    }
+
+    @Test
     void saysNothingWhileTheNodeEnds() {
         assertThat(watch.news(Duration.ZERO, ENDED, THREE, Map::of)).isNull();
         assertThat(watch.news(LONG, ENDED, THREE, Map::of)).isNull();
