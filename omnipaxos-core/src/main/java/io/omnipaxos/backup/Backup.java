@@ -1,5 +1,6 @@
 package io.omnipaxos.backup;
 
+import io.omnipaxos.internal.wording.Sentences;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
@@ -43,7 +44,7 @@ public record Backup(BackupHeader header, BackupSource state) {
             throw BackupHeader.corrupt("its header is invalid");
         } catch (IOException ex) {
             throw new RestoreException(
-                    "The backup cannot be read: " + ex + ".",
+                    "The backup cannot be read: " + Sentences.clause(ex) + ".",
                     "Check the path and the permissions of the file. To join a running cluster, remove omnipaxos.recovery.restore-from.");
         }
     }

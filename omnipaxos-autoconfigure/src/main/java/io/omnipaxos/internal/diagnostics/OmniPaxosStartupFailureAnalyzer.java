@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.diagnostics;
 
+import io.omnipaxos.internal.wording.Sentences;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import java.util.List;
@@ -13,8 +14,9 @@ public final class OmniPaxosStartupFailureAnalyzer extends AbstractFailureAnalyz
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, OmniPaxosStartupException cause) {
         List<StartupFault> faults = cause.faults();
-        String description =
-                faults.stream().map(fault -> fault.description() + ".").collect(Collectors.joining("\n\n"));
+        String description = faults.stream()
+                .map(fault -> Sentences.clause(fault.description()) + ".")
+                .collect(Collectors.joining("\n\n"));
         String action = faults.stream().map(StartupFault::action).distinct().collect(Collectors.joining("\n\n"));
         return new FailureAnalysis(description, action, cause);
     }

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.diagnostics;
 
+import io.omnipaxos.internal.wording.Sentences;
 import io.omnipaxos.spring.redis.RedisStorageException;
 import io.omnipaxos.storage.EntriesTooLargeException;
 import io.omnipaxos.storage.StorageException;
@@ -37,7 +38,7 @@ public final class StorageFailureAnalyzer extends AbstractFailureAnalyzer<Storag
         }
         if (cause instanceof RedisStorageException redis) {
             return new FailureAnalysis(
-                    "The storage of the node could not be opened: " + redis.problem() + ".",
+                    "The storage of the node could not be opened: " + Sentences.clause(redis.problem()) + ".",
                     redis.action() + ".",
                     cause);
         }

@@ -7,6 +7,7 @@ import io.omnipaxos.internal.jdbc.Aborts;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.transaction.AbortedTransactions;
+import io.omnipaxos.internal.wording.Sentences;
 import io.omnipaxos.spring.StartupFault;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -407,7 +408,7 @@ final class FencedDatabase {
                 throw failure;
             }
             throw new SQLTransientConnectionException(
-                    failure.getMessage()
+                    Sentences.clause(failure.getMessage())
                             + ". Fencing needs a second connection from the pool, because this thread may already hold one and"
                             + " none could be opened beside the pool. Call the fenced method outside transactions and open-in-view,"
                             + " make the pool larger than the number of calling threads, or use HikariCP, Tomcat JDBC or DBCP without a proxy",

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.internal.transaction.Listeners;
+import io.omnipaxos.internal.wording.Sentences;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +135,7 @@ final class ManagerListener implements TransactionExecutionListener {
                     "A transaction of the manager '{}' is not fenced, although it runs in a fenced method: {}. If it writes, use a JDBC or"
                             + " JPA transaction manager on a supported database, or pass the fencing token to the resource yourself",
                     name,
-                    reason);
+                    Sentences.clause(reason));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.jdbc.DirectSource;
+import io.omnipaxos.internal.wording.Sentences;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -116,7 +117,7 @@ final class SideConnections {
     static SQLException withAdvice(SQLException timeout) {
         return new SQLTimeoutException(
                 "Fencing has timed out on a connection beside the pool, which it uses because this thread may already hold one: "
-                        + timeout.getMessage()
+                        + Sentences.clause(timeout.getMessage())
                         + ". Behind a pooler such as PgBouncer, allow more server connections than the pools of all replicas"
                         + " have together, or call the fenced method outside transactions and open-in-view",
                 timeout.getSQLState(),

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.once;
 
+import io.omnipaxos.internal.wording.Sentences;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
 import io.omnipaxos.spring.LockTakenException;
@@ -201,7 +202,7 @@ public final class RunOnceRunner implements RunOnceTasks, Lifecycle, Phased, Aut
                 throw failure;
             }
             if (defer(id, work, List.of())) {
-                LOGGER.warn("{}. This node tries again in the background", failure.getMessage());
+                LOGGER.warn("{}. This node tries again in the background", Sentences.clause(failure.getMessage()));
             }
             return;
         }

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.database;
 
+import io.omnipaxos.internal.wording.Sentences;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class Schema {
         String reason = failure == null
                 ? "it lacks its primary key"
                 : String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
-        return "Locks take turns in the log, because the table " + name + " cannot be used: " + reason
+        return "Locks take turns in the log, because the table " + name + " cannot be used: " + Sentences.clause(reason)
                 + ". With it, and from feature level 4, locks on different keys do not wait for each other. Add classpath:"
                 + platform.lockScript() + " to your migrations, and grant SELECT, INSERT, UPDATE and DELETE";
     }

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.redis;
 
+import io.omnipaxos.internal.wording.Sentences;
 import io.omnipaxos.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ public final class RedisStorageException extends StorageException {
 
     /** @param isLost whether this process can surely no longer use the storage */
     RedisStorageException(String problem, String action, boolean isLost, @Nullable Throwable cause) {
-        super(problem + ". " + action);
+        super(Sentences.clause(problem) + ". " + action);
         if (cause != null) {
             initCause(cause);
         }

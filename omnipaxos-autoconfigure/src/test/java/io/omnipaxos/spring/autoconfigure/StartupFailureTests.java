@@ -266,6 +266,16 @@ class StartupFailureTests {
     }
 
     @Test
+    void aQuotedSentenceKeepsOnePeriod() {
+        shows(
+                contextRunner.withBean(StorageFactory.class, () -> () -> {
+                    throw new IllegalStateException("No such bucket.");
+                }),
+                "No such bucket[.]$",
+                "or remove it");
+    }
+
+    @Test
     void aCallbackTakesWhatNobodyHas() {
         shows(
                 contextRunner.withBean(Callback.class),

@@ -25,6 +25,7 @@ import io.omnipaxos.internal.runtime.PendingAppends;
 import io.omnipaxos.internal.runtime.PendingReads;
 import io.omnipaxos.internal.runtime.Restores;
 import io.omnipaxos.internal.slots.Slots;
+import io.omnipaxos.internal.wording.Sentences;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
@@ -185,7 +186,7 @@ final class DatabaseLog implements Log, DatabaseReplica.Listener {
             }
         } catch (IOException failure) {
             throw new RestoreException(
-                    "The backup cannot be restored: " + failure + ".",
+                    "The backup cannot be restored: " + Sentences.clause(failure) + ".",
                     "Check that the backup belongs to this application.");
         }
     }

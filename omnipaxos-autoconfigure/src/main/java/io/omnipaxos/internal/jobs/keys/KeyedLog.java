@@ -4,6 +4,7 @@ import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.jobs.runtime.RunError;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.wording.Sentences;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
@@ -88,7 +89,7 @@ public final class KeyedLog extends LegacyAbstractLogger {
                             KeyText.printable(name),
                             Instant.ofEpochMilli(run.claim().scheduledAt()),
                             error.traceId() == null ? "" : " in the trace " + error.traceId(),
-                            KeyText.printable(error.description()));
+                            Sentences.clause(KeyText.printable(error.description())));
         }
     }
 
