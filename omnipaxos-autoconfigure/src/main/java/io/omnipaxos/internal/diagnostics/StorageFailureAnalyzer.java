@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.diagnostics;
 
-import io.omnipaxos.internal.wording.Sentences;
+import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.spring.redis.RedisStorageException;
 import io.omnipaxos.storage.EntriesTooLargeException;
 import io.omnipaxos.storage.StorageException;

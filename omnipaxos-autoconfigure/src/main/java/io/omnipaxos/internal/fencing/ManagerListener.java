@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.internal.transaction.Listeners;
-import io.omnipaxos.internal.wording.Sentences;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.jdbc.DirectSource;
-import io.omnipaxos.internal.wording.Sentences;
+import io.omnipaxos.internal.prose.Sentences;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;

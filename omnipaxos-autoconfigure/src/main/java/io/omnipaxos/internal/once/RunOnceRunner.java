@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.once;
 
-import io.omnipaxos.internal.wording.Sentences;
+import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
 import io.omnipaxos.spring.LockTakenException;

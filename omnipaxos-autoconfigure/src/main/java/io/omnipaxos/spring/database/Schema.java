@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.database;
 
-import io.omnipaxos.internal.wording.Sentences;
+import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.redis;
 
-import io.omnipaxos.internal.wording.Sentences;
+import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.jobs.runtime.RunError;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.wording.Sentences;
+import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;

@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.wording;
+package io.omnipaxos.internal.prose;
 
 import org.jspecify.annotations.Nullable;
 
