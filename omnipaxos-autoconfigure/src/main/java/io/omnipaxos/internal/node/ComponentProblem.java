@@ -37,7 +37,7 @@ public record ComponentProblem(Kind kind, String description, int failures, Stri
                                 + ". The log of this node has the cause");
     }
 
-    /** @param returned whether an interrupt has ended it */
+    /** Describes a callback that is still running, or that has returned after an interrupt. */
     public static ComponentProblem ofCallback(String description, boolean returned) {
         return new ComponentProblem(
                 returned ? Kind.INTERRUPTED_CALLBACK : Kind.BLOCKING_CALLBACK,

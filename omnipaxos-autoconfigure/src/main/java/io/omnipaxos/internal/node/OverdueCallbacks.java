@@ -10,7 +10,7 @@ public final class OverdueCallbacks implements ComponentProblem.Source {
 
     private final Map<String, CallbackQueue> queues = new ConcurrentHashMap<>();
 
-    /** @param name empty for the cluster's leadership */
+    /** Sets the queue of a leadership. The name of the cluster's leadership is empty. */
     public void watch(String name, CallbackQueue queue) {
         queues.put(name, queue);
     }

@@ -50,7 +50,7 @@ public final class CallbackQueue {
     private @Nullable String lastInterrupted;
     private boolean ticking;
 
-    /** @param returned whether it has returned after an interrupt, and has not been called successfully since */
+    /** A callback that is still running, or that has returned after an interrupt and has not been called successfully since. */
     public record Overdue(String description, boolean returned) {}
 
     /** A step in the queue. The steps of one notification have the same sequence number. */
