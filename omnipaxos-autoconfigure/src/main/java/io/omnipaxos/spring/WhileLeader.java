@@ -14,7 +14,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * @WhileLeader
  * void relay() throws InterruptedException {
  *     while (!Thread.currentThread().isInterrupted()) {
- *         publish(outbox.take());
+ *         Message message = outbox.awaitOldest();
+ *         publish(message);
+ *         outbox.remove(message);
  *     }
  * }
  * }</pre>

@@ -355,7 +355,7 @@ final class NamedLeadership implements Grantor {
         // Work that was admitted just now is awaited without a timeout.
         drain(successor, false, "the names are being rebalanced");
         if (working != null) {
-            // Continuous work may ignore its interrupt.
+            // Unless the name has continuous work, which may ignore its interrupt.
             working.limitHandover();
         }
         return true;

@@ -33,11 +33,13 @@ public final class LeaderTask {
     private static final Duration LONGEST_DELAY = Duration.ofSeconds(10);
     private static final Duration LAPSE_DELAY = Duration.ofMillis(20);
 
-    /** An attempt that lasts this long has recovered from the earlier failures. */
+    /** A task that has not failed for this long has recovered. */
     private static final Duration STABLE = Duration.ofMinutes(1);
 
     /** How long a task has for its cleanup once no handover waits for it. */
     private static final int CLEANUP_SECONDS = 3;
+
+    private static final ThreadFactory INTERRUPTERS = new DaemonThreadFactory("task-interrupt");
 
     private final String id;
     private final String name;
@@ -47,6 +49,7 @@ public final class LeaderTask {
     // guarded by this
     private @Nullable Assignment assignment;
     private @Nullable Attempt attempt;
+    private boolean backingOff;
     private int failures;
     private long totalFailures;
     private @Nullable String lastFailure;
@@ -90,7 +93,7 @@ public final class LeaderTask {
             Assignment begun = new Assignment(term, leadership, token, method);
             assignment = begun;
             term.onEnd(() -> stop(begun));
-            launch(begun);
+            launch();
         }
     }
 
@@ -103,39 +106,39 @@ public final class LeaderTask {
     /** Interrupts the method. Does not block. */
     public synchronized void stop() {
         assignment = null;
-        failures = 0;
         Attempt running = attempt;
         if (running != null && !running.stopped) {
             running.stopped = true;
             if (ShutdownThreads.waitsForShutdown(running.thread)) {
                 running.endedOrStuck.complete(null);
             } else {
-                running.thread.interrupt();
                 watch(running);
+                interrupt(running);
             }
         }
     }
 
-    private synchronized void launch(Assignment due) {
-        if (due.equals(assignment) && attempt == null) {
-            Attempt next = new Attempt(due);
+    /** On another thread, because an interrupt closes the channel that its target is using, which can block. */
+    private static void interrupt(Attempt stopped) {
+        INTERRUPTERS.newThread(stopped.thread::interrupt).start();
+    }
+
+    private synchronized void launch() {
+        if (assignment != null && attempt == null && !backingOff) {
+            Attempt next = new Attempt(assignment);
             try {
                 next.thread.start();
+                attempt = next;
             } catch (OutOfMemoryError noThread) {
-                restartLater(due, noThread);
-                return;
-            }
-            attempt = next;
-            if (failures > 0) {
-                timer.accept(STABLE, () -> recovered(next));
+                restartLater(noThread);
             }
         }
     }
 
-    private synchronized void recovered(Attempt stable) {
-        if (stable.equals(attempt)) {
-            failures = 0;
-        }
+    /** Lets the next term start without a delay. Failures otherwise outlast a term, in case the task itself causes handovers. */
+    public synchronized void forgetFailures() {
+        failures = 0;
+        backingOff = false;
     }
 
     @SuppressWarnings("try")
@@ -169,12 +172,12 @@ public final class LeaderTask {
         attempt = null;
         // Some log appenders fail on an interrupted thread.
         boolean unused = Thread.interrupted();
-        if (ended.stopped && assignment != null) {
-            launch(assignment);
-        } else if (!ended.stopped && leads) {
-            restartLater(ended.of, failure);
-        } else if (!ended.stopped) {
-            timer.accept(LAPSE_DELAY, () -> launch(ended.of));
+        if (ended.stopped) {
+            launch();
+        } else if (leads) {
+            restartLater(failure);
+        } else {
+            timer.accept(LAPSE_DELAY, this::launch);
         }
         if (ended.begun.isDone() && (ended.stopped || !leads)) {
             LOGGER.info(
@@ -186,11 +189,16 @@ public final class LeaderTask {
         ended.endedOrStuck.complete(null);
     }
 
-    private void restartLater(Assignment failed, @Nullable Throwable failure) {
+    private void restartLater(@Nullable Throwable failure) {
         long millis = Math.min(LONGEST_DELAY.toMillis(), FIRST_DELAY.toMillis() << Math.min(failures, 8));
         failures++;
         totalFailures++;
-        timer.accept(Duration.ofMillis(millis), () -> launch(failed));
+        backingOff = true;
+        unlessFailedAgain(STABLE.plusMillis(millis), this::forgetFailures);
+        unlessFailedAgain(Duration.ofMillis(millis), () -> {
+            backingOff = false;
+            launch();
+        });
         if (failure == null) {
             lastFailure = "it returned";
             LOGGER.warn(
@@ -208,6 +216,17 @@ public final class LeaderTask {
         }
     }
 
+    private void unlessFailedAgain(Duration delay, Runnable action) {
+        long seen = totalFailures;
+        timer.accept(delay, () -> {
+            synchronized (this) {
+                if (totalFailures == seen) {
+                    action.run();
+                }
+            }
+        });
+    }
+
     private void watch(Attempt stopped) {
         timer.accept(Duration.ofSeconds(1), () -> check(stopped, QuietChecks.isHandingOver(stopped.of.leadership())));
     }
@@ -222,7 +241,7 @@ public final class LeaderTask {
             if (stopped.endedOrStuck.complete(null)) {
                 LOGGER.error("Leader task {} {}", id, TaskStatus.STUCK, new ThreadStack(stopped.thread));
             }
-            stopped.thread.interrupt();
+            interrupt(stopped);
         }
     }
 
@@ -239,7 +258,7 @@ public final class LeaderTask {
         Attempt called = attempt != null && attempt.begun.isDone() ? attempt : null;
         State state;
         if (called == null) {
-            state = assignment != null && failures > 0 ? State.RESTARTING : State.STANDBY;
+            state = assignment != null && backingOff ? State.RESTARTING : State.STANDBY;
         } else {
             state = called.stopped ? State.STOPPING : State.RUNNING;
         }

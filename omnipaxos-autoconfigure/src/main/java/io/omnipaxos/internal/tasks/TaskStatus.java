@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param name empty for the cluster's leadership
  * @param fencingToken null unless the method is running
  * @param stuck whether it ignores its interrupt
- * @param failures how often it has ended in a row during this term
+ * @param failures how often it has ended in a row while this node was leading
  */
 public record TaskStatus(
         String id,
@@ -44,7 +44,7 @@ public record TaskStatus(
                         Kind.FAILING_TASK,
                         id,
                         failures,
-                        "leader task " + id + " has ended " + failures + " times in a row while this node leads: "
+                        "leader task " + id + " has ended " + failures + " times in a row while this node was leading: "
                                 + lastFailure + ". The log of this node has the details")
                 : null;
     }

@@ -58,14 +58,22 @@ final class CallbackTasks {
         declared.forEach(each -> each.task().stop());
     }
 
+    /** Waits for the stopped tasks of a bean, whose cleanup could otherwise close what its next elected callback opens. */
+    void awaitCleanup(Object bean) {
+        ofBean(bean).forEach(each -> each.task().settled().join());
+    }
+
     /** Ends the tasks of a bean before it is destroyed. */
     void release(Object bean) {
-        List<Declared> ofBean;
+        List<Declared> released = ofBean(bean);
         synchronized (this) {
-            ofBean = declared.stream().filter(each -> each.method().isOf(bean)).toList();
             declared.removeIf(each -> each.method().isOf(bean));
         }
-        ofBean.forEach(each -> each.registry().release(each.task()));
+        released.forEach(each -> each.registry().release(each.task()));
+    }
+
+    private synchronized List<Declared> ofBean(Object bean) {
+        return declared.stream().filter(each -> each.method().isOf(bean)).toList();
     }
 
     private List<Declared> of(Callback method) {

@@ -185,10 +185,14 @@ public final class LeadershipCallbacks implements LeadershipListener {
         gate.set(action);
     }
 
-    /** Remembers the queue through which the node calls in. */
+    /** Remembers the queue through which the node calls in. After a restart, the calls of the former node come first. */
     private void joinQueue() {
         CallbackQueue current = CallbackQueue.current();
-        if (current != null) {
+        CallbackQueue former = queue;
+        if (current != null && !current.equals(former)) {
+            if (former != null) {
+                former.drain();
+            }
             queue = current;
             Objects.requireNonNull(overdue.get()).watch(name, current);
         }
@@ -217,7 +221,8 @@ public final class LeadershipCallbacks implements LeadershipListener {
                 logIfResumed(begun);
                 // Keeps the revoked event from being skipped with this one: a listener may stop what a callback has
                 // started.
-                CallbackQueue.continueWith(new CallbackStep(CallbackStep.Kind.ELECTED, events, null, () -> {}));
+                CallbackQueue.continueWith(
+                        new CallbackStep(CallbackStep.Kind.ELECTED, CallbackQueue.currentTerm(), null, () -> {}));
                 dispatch(CallbackKind.ELECTED, begun, event, () -> tenure = begun);
             });
         }
@@ -378,13 +383,22 @@ public final class LeadershipCallbacks implements LeadershipListener {
         try {
             remembering(remember, kind).forEach(callback -> schedule(callback, fact));
             String listener = "A listener of " + event.getClass().getSimpleName();
+            // Each term is a receiver of its own, so that one stuck listener does not keep later events from all
+            // others.
             CallbackQueue.continueWith(new CallbackStep(
-                    kind.step(),
-                    events,
-                    listener,
-                    inScope(fact, () -> isolated(listener, () -> events.publishEvent(event)))));
+                    kind.step(), CallbackQueue.currentTerm(), listener, inScope(fact, () -> {
+                        if (kind != CallbackKind.REVOKED || !isElected()) {
+                            isolated(listener, () -> events.publishEvent(event));
+                        }
+                    })));
         } finally {
             turn.unlock();
+        }
+    }
+
+    private boolean isElected() {
+        synchronized (monitor) {
+            return tenure != null;
         }
     }
 
@@ -393,10 +407,16 @@ public final class LeadershipCallbacks implements LeadershipListener {
                 callback.kind().step(), callback.target(), callback.toString(), inScope(fact, () -> {
                     if (callback.kind() == CallbackKind.TASK) {
                         tasks.start(callback, leadership.get(), (Tenure) fact);
-                    } else if (isRegistered(callback)) {
+                    } else if (isRegistered(callback) && !isSuperseded(callback, fact)) {
                         call(callback, fact);
                     }
                 })));
+    }
+
+    /** The second revocation after an abandoned callback can come from a node that has since been replaced. */
+    private boolean isSuperseded(Callback callback, Object fact) {
+        Tenure current = callback.kind() == CallbackKind.REVOKED ? electedBeans.tenureOf(callback) : null;
+        return current != null && !current.equals(fact);
     }
 
     /** The steps that the action adds have the same scope, such as the starts of lifecycle beans. */
@@ -427,7 +447,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         }
     }
 
-    /** A task waits only for the elected callbacks of its own bean. */
+    /** A task follows the last elected callback of its own bean, or else comes first. */
     private static List<Callback> inOrder(Stream<Callback> callbacks) {
         List<Callback> all =
                 callbacks.sorted(Comparator.comparingInt(Callback::order)).toList();
@@ -444,6 +464,9 @@ public final class LeadershipCallbacks implements LeadershipListener {
     }
 
     private void call(Callback callback, Object fact) {
+        if (callback.kind() == CallbackKind.ELECTED) {
+            tasks.awaitCleanup(callback.receiver());
+        }
         if (fact instanceof Tenure notified) {
             electedBeans.called(callback, notified);
         }

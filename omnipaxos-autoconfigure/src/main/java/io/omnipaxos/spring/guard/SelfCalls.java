@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
@@ -79,13 +80,28 @@ final class SelfCalls {
 
     /** @param isCalledBySpring tells the methods that are entries even if they are private */
     static Map<String, String> of(Class<?> type, Predicate<String> isGuarded, Predicate<String> isCalledBySpring) {
+        return read(type).unguarded(isGuarded, isCalledBySpring);
+    }
+
+    /** Returns the name of a guarded method that one method reaches through any methods of its own object, or null. */
+    static @Nullable String from(Class<?> type, Method method, Predicate<String> isGuarded) {
+        SelfCalls calls = read(type);
+        return calls.hierarchy.stream()
+                .flatMap(code -> Stream.ofNullable(code.bodies().get(key(method))))
+                .findFirst()
+                .map(body -> calls.reached(body, isGuarded, true))
+                .map(SelfCalls::name)
+                .orElse(null);
+    }
+
+    private static SelfCalls read(Class<?> type) {
         SelfCalls calls = new SelfCalls();
         for (Class<?> each : Supertypes.of(type)) {
             if (!each.getName().startsWith("java.")) {
                 calls.read(each, each == type);
             }
         }
-        return calls.unguarded(isGuarded, isCalledBySpring);
+        return calls;
     }
 
     private void read(Class<?> type, boolean isOfBean) {
@@ -139,7 +155,7 @@ final class SelfCalls {
                         ? isCalledBySpring.test(key)
                         : overridden.add(key) && (body.isEntry || isCalledBySpring.test(key));
                 if (isEntry && !isGuarded.test(key)) {
-                    String called = reached(body, isGuarded);
+                    String called = reached(body, isGuarded, false);
                     if (called != null) {
                         found.put(name(key), name(called));
                     }
@@ -150,7 +166,7 @@ final class SelfCalls {
     }
 
     /** By way of private methods and lambdas as well, and of what was overridden. */
-    private @Nullable String reached(Body entry, Predicate<String> isGuarded) {
+    private @Nullable String reached(Body entry, Predicate<String> isGuarded, boolean throughEntries) {
         Deque<Body> next = new ArrayDeque<>(Set.of(entry));
         Set<Body> seen = new HashSet<>(next);
         while (!next.isEmpty()) {
@@ -163,7 +179,7 @@ final class SelfCalls {
                 if (isGuarded.test(call.method()) && (called == null || !called.isPrivate)) {
                     return call.method();
                 }
-                if (called != null && (!called.isEntry || call.above() != null) && seen.add(called)) {
+                if (called != null && (throughEntries || !called.isEntry || call.above() != null) && seen.add(called)) {
                     next.add(called);
                 }
             }

@@ -94,8 +94,7 @@ final class TaskChecks {
         Set<String> transactional = methods(task.type(), TaskChecks::isTransactional).stream()
                 .map(SelfCalls::key)
                 .collect(Collectors.toSet());
-        String called = SelfCalls.of(task.type(), transactional::contains, SelfCalls.key(task.method())::equals)
-                .get(task.method().getName());
+        String called = SelfCalls.from(task.type(), task.method(), transactional::contains);
         if (called == null) {
             return Optional.empty();
         }

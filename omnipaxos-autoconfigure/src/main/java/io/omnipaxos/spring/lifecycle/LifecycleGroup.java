@@ -77,7 +77,7 @@ final class LifecycleGroup implements LeadershipListener {
     void add(Member member) {
         // A member that ends because the context stops is neither reported nor restarted.
         members.add(new MemberControl(
-                new Supervision(member.endsOnlyIf(this::shouldRun), executor, STOP_TIMEOUT), executor, START_LIMIT));
+                new Supervision(member.endsOnlyIf(this::shouldRun), executor, STOP_TIMEOUT), START_LIMIT));
         if (shouldRun()) {
             // The caller may hold a lock of the bean factory, which a starting component could need.
             executor.execute(this::reconcile);
@@ -113,7 +113,8 @@ final class LifecycleGroup implements LeadershipListener {
 
     @OnLeaderRevoked
     void awaitStop() {
-        stopping.join();
+        CallbackQueue.continueWith(
+                new CallbackStep(Kind.REVOKED, this, "The stop of a leader-only component", stopping::join));
     }
 
     /** Stops, in the background, the members that other code has started on a follower. */

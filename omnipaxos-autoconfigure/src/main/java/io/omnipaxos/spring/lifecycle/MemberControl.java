@@ -5,7 +5,6 @@ import io.omnipaxos.internal.concurrent.ThreadStack;
 import io.omnipaxos.internal.node.ComponentProblem;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,6 @@ final class MemberControl {
     private static final Duration GRACE = Duration.ofMillis(500);
 
     private final Supervision supervision;
-    private final Executor executor;
     private final Duration startLimit;
 
     // guarded by this
@@ -36,15 +34,15 @@ final class MemberControl {
 
         private final Thread thread = Thread.currentThread();
         private final CompletableFuture<Void> returned = new CompletableFuture<>();
+        private CompletableFuture<Void> forcedStop = CompletableFuture.completedFuture(null);
         private boolean obsolete;
         private boolean reported;
         private boolean interrupted;
     }
 
     /** @param startLimit how long a start may outlast the leadership */
-    MemberControl(Supervision supervision, Executor executor, Duration startLimit) {
+    MemberControl(Supervision supervision, Duration startLimit) {
         this.supervision = supervision;
-        this.executor = executor;
         this.startLimit = startLimit;
     }
 
@@ -60,7 +58,7 @@ final class MemberControl {
     void check(BooleanSupplier shouldRun) {
         Check current = new Check();
         synchronized (this) {
-            if (check != null || !shouldRun.getAsBoolean()) {
+            if (check != null || !lateStop.isDone() || !shouldRun.getAsBoolean()) {
                 return;
             }
             check = current;
@@ -86,22 +84,24 @@ final class MemberControl {
     synchronized CompletableFuture<Void> stop() {
         Check current = check;
         if (current == null) {
-            supervision.reset();
             // A second stop must not run next to the one that followed a late start.
-            return lateStop.isDone() ? supervision.stop() : lateStop;
+            return lateStop.isDone() ? stopNow() : lateStop;
         }
         if (!current.obsolete) {
             current.obsolete = true;
-            lateStop = current.returned.thenCompose(returned -> {
-                supervision.reset();
-                return supervision.stop();
-            });
+            lateStop =
+                    current.returned.thenCompose(returned -> current.forcedStop).thenCompose(stopped -> stopNow());
             unlessReturned(current, GRACE, () -> report(current));
             unlessReturned(current, startLimit, () -> interrupt(current));
         }
         CompletableFuture<Void> awaited = lateStop.copy();
         unlessReturned(current, current.reported ? Duration.ZERO : GRACE, () -> awaited.complete(null));
         return awaited;
+    }
+
+    private CompletableFuture<Void> stopNow() {
+        supervision.reset();
+        return supervision.stop();
     }
 
     /** Returns whether a start has outlasted its leadership, and the member has not stopped yet. */
@@ -135,8 +135,7 @@ final class MemberControl {
             current.interrupted = true;
             current.thread.interrupt();
             // A loop in start() may end only when stop() clears its flag.
-            unlessReturned(
-                    current, GRACE, () -> executor.execute(supervision.member().stop()));
+            unlessReturned(current, GRACE, () -> current.forcedStop = supervision.stop());
         }
     }
 

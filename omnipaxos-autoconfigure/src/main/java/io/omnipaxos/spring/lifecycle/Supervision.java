@@ -2,9 +2,9 @@ package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.node.ComponentProblem;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one member running during a leadership. A member that fails is restarted with a growing delay, and one that was stopped
- * deliberately is only reported. A member never starts before its last stop has finished. Except for {@link #problem}, used by one thread at a time.
+ * deliberately is only reported. A member never starts before its last stop has finished. Except for {@link #problem} and {@link #stop}, used by one thread at a time.
  */
 final class Supervision {
 
@@ -31,7 +31,7 @@ final class Supervision {
     private final Duration stopTimeout;
 
     /** The stops that may not have finished, regardless of the timeout. */
-    private final List<CompletableFuture<Void>> stops = new ArrayList<>();
+    private final List<CompletableFuture<Void>> stops = new CopyOnWriteArrayList<>();
 
     private State state = State.NEW;
     private long sinceNanos;

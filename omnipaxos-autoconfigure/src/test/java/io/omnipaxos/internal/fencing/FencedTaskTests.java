@@ -163,6 +163,10 @@ class FencedTaskTests {
     static class SelfInvoking {
         @WhileLeader(fenced = true)
         void run() {
+            round();
+        }
+
+        void round() {
             batch();
         }
 

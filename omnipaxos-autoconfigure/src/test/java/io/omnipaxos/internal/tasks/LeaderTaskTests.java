@@ -62,6 +62,19 @@ class LeaderTaskTests {
     }
 
     @Test
+    void theDelayOutlastsATerm() throws InterruptedException {
+        start(5, () -> null);
+        await().until(() -> task.status().state() == State.RESTARTING);
+
+        leadership.lead(6);
+        start(6, () -> null);
+
+        task.settled().join();
+        assertThat(tokens).containsExactly(5L);
+        assertThat(fire(2)).containsExactly(500L, 1000L);
+    }
+
+    @Test
     void aStopCancelsTheRestart() throws InterruptedException {
         start(5, () -> null);
         await().until(() -> task.status().state() == State.RESTARTING);

@@ -59,15 +59,23 @@ class BlockedStartTests {
             connect();
             interrupted.set(Thread.currentThread().isInterrupted());
         };
-        Member feed = new Member("feed", 0, loop, this::release, () -> true, () -> false);
-        MemberControl control =
-                new MemberControl(new Supervision(feed, threads, Duration.ofMinutes(1)), threads, Duration.ZERO);
+        CompletableFuture<Void> disconnected = new CompletableFuture<>();
+        Runnable slowStop = () -> {
+            if (connected.complete(null)) {
+                disconnected.join();
+            }
+        };
+        Member feed = new Member("feed", 0, loop, slowStop, () -> true, () -> false);
+        MemberControl control = new MemberControl(new Supervision(feed, threads, Duration.ofMinutes(1)), Duration.ZERO);
         threads.execute(() -> control.check(() -> true));
         connecting.join();
 
-        control.stop().join();
+        CompletableFuture<Void> unused = control.stop();
 
         await().untilTrue(interrupted);
+        assertThat(control.isStoppingLate()).isTrue();
+        disconnected.complete(null);
+        await().until(() -> !control.isStoppingLate());
     }
 
     private void connect() {

@@ -62,9 +62,10 @@ public final class CallbackQueue {
         private final List<CallbackStep> followers = new ArrayList<>();
         private @Nullable Thread thread;
         private boolean postponed;
+        private boolean interrupted;
         private long ticks;
 
-        /** The ticks for which it has delayed a revocation while overdue. */
+        /** The ticks for which it has delayed a revocation or an election while overdue. */
         private int blockingTicks;
 
         Call(CallbackStep step, long sequence, Term term) {
@@ -151,12 +152,17 @@ public final class CallbackQueue {
         runUpTo(0, CallbackStep.internal(action));
     }
 
+    /** Returns once every step has run, is abandoned, or waits for an abandoned one. The calling thread may run some of them. */
+    public void drain() {
+        runUpTo(Long.MAX_VALUE, null);
+    }
+
     private List<Call> calls(List<CallbackStep> steps, long sequence, Term of) {
         return steps.stream().map(step -> new Call(step, sequence, of)).toList();
     }
 
     private void continueOnSpareThread() {
-        Thread spare = new Thread(() -> runUpTo(Long.MAX_VALUE, null), "omnipaxos-spare-callbacks");
+        Thread spare = new Thread(this::drain, "omnipaxos-spare-callbacks");
         spare.setContextClassLoader(
                 Objects.requireNonNull(abandoned.get(0).thread).getContextClassLoader());
         spare.setDaemon(true);
@@ -219,6 +225,10 @@ public final class CallbackQueue {
             }
             if (mustWait(call)) {
                 call.postponed = true;
+                if (call.is(Kind.ELECTED) && call.term.hasEnded()) {
+                    // Records the skip before the revoked step of this receiver is considered.
+                    boolean unused = call.term.begin(call.step, true);
+                }
             } else if (abandonedOf(call).stream().anyMatch(busy -> busy.is(Kind.ELECTED))) {
                 // It stays in the queue for the second revocation.
                 call.postponed = true;
@@ -234,6 +244,9 @@ public final class CallbackQueue {
     }
 
     private boolean mustWait(Call call) {
+        if (call.is(Kind.CLEANUP) && abandoned.stream().anyMatch(busy -> busy.is(Kind.REVOKED))) {
+            return true;
+        }
         return abandonedOf(call).stream()
                 .anyMatch(busy -> !call.is(Kind.REVOKED)
                         || call.postponed
@@ -250,7 +263,7 @@ public final class CallbackQueue {
     /** In one step, so that no other thread takes its turn in the middle of a notification. */
     private synchronized @Nullable Call finishAndBegin(Call call, long sequence) {
         release(call);
-        if (call.blockingTicks > 0 && !call.is(Kind.REVOKED)) {
+        if (call.interrupted) {
             // The interrupt was meant for this call only.
             boolean unused = Thread.interrupted();
             lastInterrupted = call.step.description();
@@ -288,19 +301,19 @@ public final class CallbackQueue {
         if (++call.ticks == limitTicks && !call.is(Kind.REVOKED)) {
             log.callbackIsOverdue(description, TICK.multipliedBy(limitTicks), thread);
         }
-        Call revocation = waiting.stream()
-                .filter(next -> next.is(Kind.REVOKED) && !mustWait(next))
-                .findFirst()
-                .orElse(null);
+        Call revocation = firstWaiting(Kind.REVOKED);
         if (revocation != null && !call.is(Kind.REVOKED)) {
             revocation.term.revocationIsDelayed();
         }
-        if (revocation == null || call.ticks < limitTicks) {
+        // Elected callbacks keep their order while the leadership lasts, because they may depend on each other.
+        boolean blocks = revocation != null || (!call.is(Kind.ELECTED) && firstWaiting(Kind.ELECTED) != null);
+        if (!blocks || call.ticks < limitTicks) {
             return;
         }
-        if (call.blockingTicks++ == 0 && !call.is(Kind.REVOKED)) {
-            revocation.term.cancel();
+        if (call.blockingTicks++ == 0 && revocation != null && !call.is(Kind.REVOKED)) {
+            waiting.stream().map(next -> next.term).filter(Term::hasEnded).forEach(Term::cancel);
             log.callbackIsInterrupted(description);
+            call.interrupted = true;
             thread.interrupt();
         } else if (call.blockingTicks > TICKS_PER_SECOND) {
             log.callbackIsAbandoned(description, thread);
@@ -308,6 +321,13 @@ public final class CallbackQueue {
             abandoned.add(call);
             continueOnSpareThread();
         }
+    }
+
+    private @Nullable Call firstWaiting(Kind kind) {
+        return waiting.stream()
+                .filter(next -> next.is(kind) && !mustWait(next))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the threads that are running a callback. */

@@ -14,6 +14,9 @@ public record CallbackStep(
     public enum Kind {
         ELECTED,
         REVOKED,
+
+        /** Destroys what revoked callbacks may use, so it does not overtake them. */
+        CLEANUP,
         OTHER
     }
 

@@ -60,7 +60,7 @@ final class LeadershipLog {
 
     void callbackIsAbandoned(String callback, Thread thread) {
         logger.error(
-                "{} is still running after the end of the leadership. The other callbacks continue without it",
+                "{} is still running, although the leadership has changed. The other callbacks continue without it",
                 named(callback),
                 new ThreadStack(thread));
     }

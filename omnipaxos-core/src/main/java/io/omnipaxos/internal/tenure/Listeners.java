@@ -83,11 +83,7 @@ final class Listeners {
     }
 
     /** Thread-safe. */
-    void call(CallbackQueue queue, String event, Consumer<LeadershipListener> call) {
-        call(queue, Kind.OTHER, event, call);
-    }
-
-    private void call(CallbackQueue queue, Kind kind, String event, Consumer<LeadershipListener> call) {
+    void call(CallbackQueue queue, Kind kind, String event, Consumer<LeadershipListener> call) {
         if (!entries.isEmpty()) {
             queue.add(
                     entries.stream().map(entry -> entry.step(kind, event, call)).toList());

@@ -6,6 +6,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.Listeners.Election;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.internal.token.WorkOwner;
@@ -140,7 +141,7 @@ public final class LocalLeadership implements Leadership {
     }
 
     public void leaderChanged(LeaderChange change) {
-        listeners.call(started().callbacks(), "changed", listener -> listener.changed(change));
+        listeners.call(started().callbacks(), Kind.OTHER, "changed", listener -> listener.changed(change));
     }
 
     /**
@@ -276,7 +277,8 @@ public final class LocalLeadership implements Leadership {
                             drained(tenure.ballot()), context.settings().drainTimeout(), () -> {})
                     .thenRun(() -> {
                         if (current.equals(started)) {
-                            listeners.call(current.callbacks(), "ended", listener -> listener.ended(tenure));
+                            listeners.call(
+                                    current.callbacks(), Kind.CLEANUP, "ended", listener -> listener.ended(tenure));
                         }
                     });
         }

@@ -62,7 +62,7 @@ public final class Term {
                 yield runs;
             }
             case REVOKED -> elected.getOrDefault(step.receiver(), true);
-            case OTHER -> true;
+            case CLEANUP, OTHER -> true;
         };
     }
 }

@@ -7,6 +7,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.openjdk.jcstress.annotations.Actor;
@@ -30,18 +31,20 @@ public final class CallbacksStress {
     public static class TwoTenures implements LeadershipListener {
 
         private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-        private final Listeners listeners = new Listeners(new LeadershipLog(""));
+        private final LeadershipLog log = new LeadershipLog("");
+        private final CallbackQueue queue = new CallbackQueue(waiting::add, tick -> {}, Duration.ZERO, log);
+        private final Listeners listeners = new Listeners(log);
         private final StringBuilder told = new StringBuilder();
 
         @Actor
         public void loop() {
             listeners.add(this, null);
-            listeners.elected(waiting::add, new Tenure(BALLOT, 1));
+            listeners.elected(queue, new Tenure(BALLOT, 1));
             // A planned end, and the lost lease that follows it.
-            listeners.revoked(waiting::add, "handed over");
-            listeners.revoked(waiting::add, "lost");
-            listeners.elected(waiting::add, new Tenure(BALLOT, 2));
-            listeners.revoked(waiting::add, "stopped");
+            listeners.revoked(queue, "handed over");
+            listeners.revoked(queue, "lost");
+            listeners.elected(queue, new Tenure(BALLOT, 2));
+            listeners.revoked(queue, "stopped");
         }
 
         @Actor

@@ -118,6 +118,46 @@ class CallbackQueueTest {
     }
 
     @Test
+    void termsThatHaveEndedBehindAnOverdueCallbackAreNotReplayed() throws InterruptedException {
+        elect(this::blockInterruptibly);
+        expect("+a", "+b");
+        revoke(() -> {});
+        elect(this::blockInterruptibly);
+        revoke(() -> {});
+
+        tick(LIMIT);
+
+        expectOnly("interrupted", "-a", "-b");
+    }
+
+    @Test
+    void anElectionOvertakesAnOverdueRevokedCallbackButTheCleanupDoesNot() throws InterruptedException {
+        queue.add(List.of(step(Kind.REVOKED, "b", release::join), step(Kind.CLEANUP, "scope", () -> {})));
+        queue.endTerm();
+        expect("-b");
+
+        elect(() -> {});
+        tick(LIMIT + GRACE);
+
+        expectOnly("+a", "+c");
+        release.complete(null);
+        expectOnly("-scope", "+b");
+    }
+
+    @Test
+    void aReceiverThatMissesAWholeTermIsNotRevoked() throws InterruptedException {
+        queue.add(List.of(step(Kind.OTHER, "b", release::join)));
+        expect("-b");
+        elect(() -> {});
+        tick(LIMIT + GRACE);
+        expectOnly("+a", "+c");
+
+        revoke(() -> {});
+
+        expectOnly("-a", "-c");
+    }
+
+    @Test
     void theEndOfATermDoesNotWaitForACallback() throws InterruptedException {
         elect(() -> {
             CallbackQueue.currentTerm().onEnd(() -> calls.add("ended"));

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.test;
 
 import io.omnipaxos.internal.names.NamedWork;
+import io.omnipaxos.internal.tasks.LeaderTask;
 import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Admission;
@@ -280,6 +281,7 @@ public final class TestLeadership implements Leadership, AutoCloseable {
     void afterTest() {
         try {
             end("the test has ended");
+            tasks.all().forEach(LeaderTask::forgetFailures);
             tasks.problems().findAny().ifPresent(stuck -> {
                 throw new AssertionError(stuck.message());
             });

@@ -41,7 +41,6 @@ class TestLeaderTaskTests {
     @Test
     void aTaskRunsOnceForEachTenureAfterTheCallbackOfItsBean() {
         long first = leadership.elect().fencingToken();
-        leadership.electOther(2);
         long second = leadership.elect().fencingToken();
         leadership.revoke();
 
