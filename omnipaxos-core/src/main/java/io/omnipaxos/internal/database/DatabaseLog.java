@@ -17,6 +17,7 @@ import io.omnipaxos.database.Participant;
 import io.omnipaxos.database.StoredSnapshot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.LoopThread;
+import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.internal.runtime.Log;
 import io.omnipaxos.internal.runtime.LogApplier;
 import io.omnipaxos.internal.runtime.NodeRuntime;
@@ -185,7 +186,7 @@ final class DatabaseLog implements Log, DatabaseReplica.Listener {
             }
         } catch (IOException failure) {
             throw new RestoreException(
-                    "The backup cannot be restored: " + failure + ".",
+                    "The backup cannot be restored: " + Sentences.clause(failure) + ".",
                     "Check that the backup belongs to this application.");
         }
     }
