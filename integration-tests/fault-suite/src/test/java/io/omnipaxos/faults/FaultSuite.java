@@ -40,6 +40,10 @@ public final class FaultSuite {
             AdoptionScenario.compare(settings);
             return;
         }
+        if (settings.work() == Job.Selection.RELAY) {
+            RelayScenario.run(settings);
+            return;
+        }
         Report report = record();
         if (!report.isClean()) {
             throw new AssertionError(report.details());

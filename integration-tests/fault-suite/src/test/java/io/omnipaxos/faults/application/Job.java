@@ -26,14 +26,16 @@ public record Job(String name, Variant variant, Work work) {
         /** The few jobs of the comparison with ShedLock. */
         COMPARISON,
         /** Another application, which has only ShedLock's annotations and none of these jobs. */
-        ADOPTION;
+        ADOPTION,
+        /** Another application, which has only outbox relays. */
+        RELAY;
 
         public static final String PROPERTY = "node.work";
 
         public List<Job> jobs() {
             Stream<Job> guides = Stream.of(SHOP_BILL, SHOP_SHIP, BILLING_BILL);
             return switch (this) {
-                case NONE, ADOPTION -> List.of();
+                case NONE, ADOPTION, RELAY -> List.of();
                 case GUIDES -> guides.toList();
                 case ALL ->
                     Stream.concat(

@@ -5,6 +5,7 @@ import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.application.Ledger;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.outbox.RelayApplication;
 import io.omnipaxos.faults.workload.CronJobs;
 import io.omnipaxos.faults.workload.Effects;
 import io.omnipaxos.faults.workload.KeyCatalog;
@@ -94,8 +95,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Adds the application's work. Each run has a thread and a connection. Except in the comparison and the adoption, runs outlast the
-     * drain timeout.
+     * Adds the application's work. Each run has a thread and a connection. Except in the comparison, the adoption and the
+     * relays, runs outlast the drain timeout.
      */
     public void addWork(Job.Selection selection, Recorder recorder) {
         work = selection;
@@ -104,6 +105,8 @@ public final class Cluster implements AutoCloseable {
         if (selection == Job.Selection.ADOPTION) {
             nodes.forEach(node -> node.useApplication(ShedLockApplication.class));
             set("omnipaxos.scheduling.adopt-shedlock", true);
+        } else if (selection == Job.Selection.RELAY) {
+            nodes.forEach(node -> node.useApplication(RelayApplication.class));
         } else if (selection != Job.Selection.COMPARISON) {
             set("omnipaxos.handover.drain-timeout", Duration.ofMillis(300));
         }
@@ -182,7 +185,7 @@ public final class Cluster implements AutoCloseable {
             node.set("spring.main.banner-mode", "off");
             node.set(
                     "spring.datasource.hikari.maximum-pool-size",
-                    work == Job.Selection.ADOPTION ? 10 : 4 + work.jobs().size());
+                    work == Job.Selection.ADOPTION || work == Job.Selection.RELAY ? 10 : 4 + work.jobs().size());
             // Often enough that restarted nodes need a snapshot.
             node.set("omnipaxos.storage.snapshot-after-entries", 300);
         }
@@ -201,13 +204,13 @@ public final class Cluster implements AutoCloseable {
         List<Integer> ports = FreePorts.find(nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
             Node node = nodes.get(i);
-            node.set("spring.datasource.url", database.url(database.address().getPort(), node.name()));
+            node.set("spring.datasource.url", database.url(database.address().getPort(), user(node)));
             node.set("omnipaxos.pid", i + 1);
             node.set("omnipaxos.transport.address", "127.0.0.1");
             node.set("omnipaxos.transport.port", ports.get(i));
             node.set("omnipaxos.storage.directory", node.storage());
-            node.set("omnipaxos.election-tick-timeout", 20);
-            node.set("omnipaxos.session.duration", LEASE);
+            setTimeout(node, "omnipaxos.election-tick-timeout", 20);
+            setTimeout(node, "omnipaxos.session.duration", LEASE);
             for (int peer = 0; peer < nodes.size(); peer++) {
                 int port = peer == i ? ports.get(i) : link(node, nodes.get(peer), ports.get(peer));
                 node.set("omnipaxos.peers." + (peer + 1), "http://127.0.0.1:" + port);
@@ -225,10 +228,22 @@ public final class Cluster implements AutoCloseable {
     private void configureDatabaseMode(Node node) {
         Relay relay = new Relay(0, database.address());
         node.links().add(relay);
-        node.set("spring.datasource.url", database.url(relay.port(), node.name()));
+        node.set("spring.datasource.url", database.url(relay.port(), user(node)));
         node.set("omnipaxos.mode", "database");
         node.set("omnipaxos.database.table-prefix", database.tables().prefix());
-        node.set("omnipaxos.lease.duration", LEASE);
+        setTimeout(node, "omnipaxos.lease.duration", LEASE);
+    }
+
+    /** The outbox relays run with the library's defaults. */
+    private void setTimeout(Node node, String property, Object value) {
+        if (work != Job.Selection.RELAY) {
+            node.set(property, value);
+        }
+    }
+
+    /** The outbox relays share a database user, because a successor can end only the sessions of its own user. */
+    private String user(Node node) {
+        return (work == Job.Selection.RELAY ? nodes.get(0) : node).name();
     }
 
     public void start(Node node) throws IOException {

@@ -98,6 +98,12 @@ public record Event(String source, Kind kind, String subject, long value, long s
         WORK_CALM,
         /** The server session of the subject had the same open transaction throughout this event. */
         SESSION_LEFT,
+        /** A thread entered the method of the outbox relay that the subject names. */
+        RELAY_ENTERED,
+        /** A thread is about to leave that method. */
+        RELAY_LEFT,
+        /** A relay read this many rows at the start of this event, and has committed their delivery. */
+        RELAY_COMMITTED,
         /** A node has reached the state that the subject names. */
         STATE,
         /** The suite began to inject a fault. */

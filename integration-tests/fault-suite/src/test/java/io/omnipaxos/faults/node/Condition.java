@@ -8,6 +8,10 @@ public enum Condition {
     SLOW_DISK,
     STALLED_DISK,
     FORCED_RELEASE,
+    /** A node with outbox relays resigns once. */
+    RESIGNATION,
+    /** A node with outbox relays does not ask for ShedLock's lock. */
+    SHEDLOCK_STANDBY,
     EXHAUSTED_POOL,
     /** Moves the connections of {@link #EXHAUSTED_POOL} to another schema, and returns them to the pool. */
     TENANT_SCHEMA;
@@ -16,7 +20,7 @@ public enum Condition {
         return directory.resolve(name());
     }
 
-    boolean isActive(Path directory) {
+    public boolean isActive(Path directory) {
         return Files.exists(file(directory));
     }
 }
