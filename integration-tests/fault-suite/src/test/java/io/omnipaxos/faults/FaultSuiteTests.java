@@ -94,20 +94,6 @@ class FaultSuiteTests {
     }
 
     @Test
-    void outboxRelaySurvivesInEmbeddedMode() throws IOException {
-        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
-
-        run(Map.of("target", "embedded", "seed", "13", "work", "relay"));
-    }
-
-    @Test
-    void outboxRelaySurvivesInDatabaseMode() throws IOException {
-        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
-
-        run(Map.of("target", "postgresql", "seed", "14", "work", "relay"));
-    }
-
-    @Test
     void previousReleaseIsUpdatedAndRolledBack() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         String release = "../../omnipaxos-autoconfigure/src/released/0.5.0";

@@ -89,7 +89,8 @@ final class RelayScenario {
         for (int number = 1; number <= count || System.nanoTime() < end; number++) {
             Strike strike = deck.draw();
             Node leader = aim(strike);
-            long struck = run.recorder().record(Kind.FAULT, strike.name(), number).start();
+            long struck =
+                    run.recorder().record(Kind.FAULT, strike.name(), number).start();
             System.out.println(number + " " + strike + " under " + leader.source());
             inject(strike, leader, struck);
             boolean isOutage = strike == Strike.DATABASE_OUTAGE || strike == Strike.PEER_OUTAGE;
@@ -157,7 +158,8 @@ final class RelayScenario {
             case PEER_OUTAGE -> {
                 run.cluster().links().forEach(link -> link.cut(Relay.Fault.HANG));
                 run.proceed(1.2, 1.7);
-                run.awaitHistory("no relay runs without a quorum", history -> running().isEmpty());
+                run.awaitHistory(
+                        "no relay runs without a quorum", history -> running().isEmpty());
                 run.cluster().links().forEach(Relay::mend);
             }
         }
@@ -178,7 +180,8 @@ final class RelayScenario {
     }
 
     private void reportTakeover(Event commit, Node former, long since) {
-        long elected = run.awaitEvent("an election", since, event -> event.kind() == Kind.HOLD).start();
+        long elected = run.awaitEvent("an election", since, event -> event.kind() == Kind.HOLD)
+                .start();
         long entered = awaitSuccessor(Kind.RELAY_ENTERED, former, since).start();
         RelayReport.Takeover takeover = new RelayReport.Takeover(
                 (entered - elected) / 1e6, (commit.start() - elected) / 1e6, (commit.end() - elected) / 1e6);

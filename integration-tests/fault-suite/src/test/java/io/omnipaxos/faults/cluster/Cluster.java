@@ -185,7 +185,9 @@ public final class Cluster implements AutoCloseable {
             node.set("spring.main.banner-mode", "off");
             node.set(
                     "spring.datasource.hikari.maximum-pool-size",
-                    work == Job.Selection.ADOPTION || work == Job.Selection.RELAY ? 10 : 4 + work.jobs().size());
+                    work == Job.Selection.ADOPTION || work == Job.Selection.RELAY
+                            ? 10
+                            : 4 + work.jobs().size());
             // Often enough that restarted nodes need a snapshot.
             node.set("omnipaxos.storage.snapshot-after-entries", 300);
         }

@@ -12,7 +12,8 @@ public record Damage(long lost, long duplicated) {
     /** @param due the ids that have left the outbox */
     public static Damage of(List<Long> due, List<Long> delivered) {
         Set<Long> distinct = new HashSet<>(delivered);
-        return new Damage(due.stream().filter(id -> !distinct.contains(id)).count(), delivered.size() - distinct.size());
+        return new Damage(
+                due.stream().filter(id -> !distinct.contains(id)).count(), delivered.size() - distinct.size());
     }
 
     public Damage since(Damage earlier) {

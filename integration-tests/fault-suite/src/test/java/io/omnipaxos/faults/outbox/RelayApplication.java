@@ -151,7 +151,9 @@ public class RelayApplication {
                 jdbc.update("INSERT INTO " + outbox.delivered() + " (id) VALUES (?)", id);
                 jdbc.update("DELETE FROM " + outbox.pending() + " WHERE id = ?", id);
                 // Ignores interrupts as a socket does, so that only fencing can stop a former leader's commit.
-                new CompletableFuture<>().completeOnTimeout(id, 5, TimeUnit.MILLISECONDS).join();
+                new CompletableFuture<>()
+                        .completeOnTimeout(id, 5, TimeUnit.MILLISECONDS)
+                        .join();
             }
             return ids.size();
         }

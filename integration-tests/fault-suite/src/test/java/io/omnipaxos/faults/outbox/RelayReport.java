@@ -40,13 +40,16 @@ public final class RelayReport {
                         row,
                         all.size(),
                         all.stream().mapToLong(each -> each.damage().lost()).sum(),
-                        all.stream().mapToLong(each -> each.damage().duplicated()).sum(),
+                        all.stream()
+                                .mapToLong(each -> each.damage().duplicated())
+                                .sum(),
                         spread(all, each -> each.nanosToCommit() / 1e9))));
-        return table + "\nMilliseconds from the election after a kill: entry %s, first batch %s, its commit %s"
-                .formatted(
-                        spread(takeovers, Takeover::entry),
-                        spread(takeovers, Takeover::batch),
-                        spread(takeovers, Takeover::commit));
+        return table
+                + "\nMilliseconds from the election after a kill: entry %s, first batch %s, its commit %s"
+                        .formatted(
+                                spread(takeovers, Takeover::entry),
+                                spread(takeovers, Takeover::batch),
+                                spread(takeovers, Takeover::commit));
     }
 
     private static <T> String spread(List<T> samples, ToDoubleFunction<T> figure) {
