@@ -45,8 +45,8 @@ final class LeadershipLog {
 
     void callbackIsOverdue(String callback, Duration limit, Thread thread) {
         logger.warn(
-                "{} has not returned within {}, and all later callbacks wait for it. It is interrupted if the leadership ends"
-                        + " meanwhile. Move a loop to a @WhileLeader method, or raise omnipaxos.callback.revoke-timeout",
+                "{} has not returned within {}, and all later callbacks wait for it. It is interrupted once the leadership has"
+                        + " ended. Move a loop to a @WhileLeader method, or raise omnipaxos.callback.revoke-timeout",
                 named(callback),
                 text(limit),
                 new ThreadStack(thread));
