@@ -52,8 +52,9 @@ final class ClusterAdvice {
         if (identity == null && survivorId == null) {
             boolean replaced = replica.phase() == ReplicaStatus.Phase.LEARNING
                     && replica.configuration().contains(pid);
-            return first
-                    + (replaced ? "If no node has data, move the storage of all nodes aside. " : "")
+            return (replaced
+                            ? first + "If no node has data, move the storage of all nodes aside. "
+                            : "In a new cluster, this is normal until the other nodes have started. Otherwise, check their volumes and the network. ")
                     + "If all data is lost, start the nodes with omnipaxos.recovery.restore-from";
         }
         String recover = "restart this node with omnipaxos.recovery.survivor=" + survivorId;

@@ -192,13 +192,14 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         }
         ClusterConfiguration configuration = view.configuration();
         LOG.info(
-                "node {} of cluster {} runs in configuration {} with nodes {}, read quorum {}, write quorum {}",
+                "node {} of cluster {} runs in configuration {} with nodes {}, read quorum {}, write quorum {}, priority {}",
                 directory.label(settings.pid()),
                 settings.clusterId(),
                 configuration.id(),
                 configuration.nodes(),
                 configuration.quorums().read(),
-                configuration.quorums().write());
+                configuration.quorums().write(),
+                settings.priority());
         ConfigurationChecks.checkQuorums(configuration.quorums());
     }
 

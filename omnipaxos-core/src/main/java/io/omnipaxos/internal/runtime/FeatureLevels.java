@@ -209,7 +209,7 @@ public final class FeatureLevels {
         if (level() != loggedLevel) {
             loggedLevel = level();
             LOG.info(
-                    "Node {} is at feature level {}; releases without this level cannot be members",
+                    "Node {} is at feature level {}, which enables the features that all members support",
                     NodeDirectory.of(host).label(settings.pid()),
                     loggedLevel);
         }

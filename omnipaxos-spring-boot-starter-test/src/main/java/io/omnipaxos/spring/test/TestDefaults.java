@@ -50,6 +50,7 @@ record TestDefaults(boolean leadership) implements ContextCustomizer {
             sources.addFirst(new MapPropertySource(NAME + "Leadership", Map.of("omnipaxos.enabled", "false")));
         } else {
             context.addApplicationListener(new LeaderBeforeTests(context));
+            context.addApplicationListener(new PeerWarning(context));
             register(context, ContextPause.BEAN_NAME, ContextPause.class);
         }
         register(context, "omniPaxosTestJobs", TestJobs.class);
