@@ -206,8 +206,9 @@ public final class FeatureLevels {
     }
 
     private void report(boolean hasLeader) {
-        if (level() != loggedLevel) {
-            loggedLevel = level();
+        int level = level();
+        if (level != loggedLevel) {
+            loggedLevel = level;
             LOG.info(
                     "Node {} is at feature level {}, which enables the features that all members support",
                     NodeDirectory.of(host).label(settings.pid()),
@@ -215,8 +216,8 @@ public final class FeatureLevels {
         }
         if (hasLeader
                 && ticksWithLeader.incrementAndGet() == (long) REPORT_AFTER * settings.electionTicks()
-                && level() < usableLevel) {
-            LOG.info("{}", NodeDirectory.of(host).withNames(String.valueOf(disabledFeatures())));
+                && level < usableLevel) {
+            LOG.info("{}", NodeDirectory.of(host).withNames(disabledFeatures(level)));
         }
     }
 
@@ -313,19 +314,21 @@ public final class FeatureLevels {
     }
 
     public FeatureStatus status() {
+        // Read once, because the applying thread may raise it meanwhile.
+        int level = level();
         Map<Long, FeatureStatus.Release> releases = new TreeMap<>();
         announcements
                 .latest()
                 .forEach((pid, peer) ->
                         releases.put(pid, new FeatureStatus.Release(peer.version(), peer.supportedLevel())));
         List<String> messages = new ArrayList<>();
-        announcements.refused().forEach(pid -> messages.add(refusal(pid, level())));
-        if (level() < usableLevel) {
-            messages.add(disabledFeatures());
+        announcements.refused().forEach(pid -> messages.add(refusal(pid, level)));
+        if (level < usableLevel) {
+            messages.add(disabledFeatures(level));
         }
         return new FeatureStatus(
-                level(),
-                new FeatureStatus.Release(LibraryVersion.VALUE, Math.max(usableLevel, level())),
+                level,
+                new FeatureStatus.Release(LibraryVersion.VALUE, Math.max(usableLevel, level)),
                 releases,
                 messages.isEmpty() ? null : String.join(". ", messages));
     }
@@ -335,18 +338,18 @@ public final class FeatureLevels {
                 + ". Start it with release " + LibraryVersion.VALUE + " or later; it can keep its storage";
     }
 
-    private String disabledFeatures() {
+    private String disabledFeatures(int level) {
         List<String> disabled = new ArrayList<>();
         for (Service service : state.services().builtIn()) {
-            if (service.featureLevel() > level()) {
+            if (service.featureLevel() > level) {
                 disabled.add(service.feature());
             }
             disabled.addAll(new TreeMap<>(service.laterFeatures())
-                    .subMap(level(), false, usableLevel, true)
+                    .subMap(level, false, usableLevel, true)
                     .values());
         }
         String obstacle = obstacle(usableLevel, false);
-        return "The cluster is at feature level " + level() + " of " + usableLevel + ". Disabled: "
+        return "The cluster is at feature level " + level + " of " + usableLevel + ". Disabled: "
                 + String.join(", ", disabled)
                 + (obstacle == null
                         ? ". Once you no longer need to roll back, set omnipaxos.feature-level or use the endpoint action raise-feature-level"
