@@ -97,9 +97,8 @@ class QueuedCallbackTests {
     }
 
     private void revoke(CallbackQueue queue, long token) {
-        queue.add(List.of(
+        queue.endTerm(List.of(
                 new CallbackStep(Kind.REVOKED, callbacks, "revoked", () -> callbacks.revoked(tenure(token), "lost"))));
-        queue.endTerm();
     }
 
     private static Tenure tenure(long token) {

@@ -126,6 +126,9 @@ public final class CallbackQueue {
 
     /** Adds the steps of one notification. */
     void add(List<CallbackStep> steps) {
+        if (steps.isEmpty()) {
+            return;
+        }
         long sequence;
         synchronized (this) {
             sequence = ++lastSequence;
@@ -137,14 +140,17 @@ public final class CallbackQueue {
         executor.execute(() -> runUpTo(sequence, null));
     }
 
-    /** Ends the current term. Steps that are added later belong to the next one. */
-    void endTerm() {
-        Term ended;
+    /** Ends the current term, and only then adds its revoked steps, whose pairing depends on that. Later steps belong to the next term. */
+    void endTerm(List<CallbackStep> revocation) {
+        Term ending;
         synchronized (this) {
-            ended = term;
+            ending = term;
+        }
+        ending.end();
+        add(revocation);
+        synchronized (this) {
             term = new Term();
         }
-        ended.end();
     }
 
     /** Runs library code and its further steps on the calling thread, between two notifications. */

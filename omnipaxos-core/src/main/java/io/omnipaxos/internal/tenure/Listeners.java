@@ -73,10 +73,9 @@ final class Listeners {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> returned = new CompletableFuture<>();
-        call(queue, Kind.REVOKED, "revoked", listener -> listener.revoked(ended.tenure, reason));
+        queue.endTerm(steps(Kind.REVOKED, "revoked", listener -> listener.revoked(ended.tenure, reason)));
         // Only now, so that the call can be repeated after running out of memory.
         election = null;
-        queue.endTerm();
         // A separate task, because a simulated listener takes its time after it has returned.
         queue.add(List.of(CallbackStep.internal(() -> returned.complete(null))));
         return returned;
@@ -84,10 +83,11 @@ final class Listeners {
 
     /** Thread-safe. */
     void call(CallbackQueue queue, Kind kind, String event, Consumer<LeadershipListener> call) {
-        if (!entries.isEmpty()) {
-            queue.add(
-                    entries.stream().map(entry -> entry.step(kind, event, call)).toList());
-        }
+        queue.add(steps(kind, event, call));
+    }
+
+    private List<CallbackStep> steps(Kind kind, String event, Consumer<LeadershipListener> call) {
+        return entries.stream().map(entry -> entry.step(kind, event, call)).toList();
     }
 
     private final class Entry implements Leaderships.Registration {

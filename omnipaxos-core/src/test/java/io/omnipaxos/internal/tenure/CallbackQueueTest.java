@@ -132,8 +132,7 @@ class CallbackQueueTest {
 
     @Test
     void anElectionOvertakesAnOverdueRevokedCallbackButTheCleanupDoesNot() throws InterruptedException {
-        queue.add(List.of(step(Kind.REVOKED, "b", release::join), step(Kind.CLEANUP, "scope", () -> {})));
-        queue.endTerm();
+        queue.endTerm(List.of(step(Kind.REVOKED, "b", release::join), step(Kind.CLEANUP, "scope", () -> {})));
         expect("-b");
 
         elect(() -> {});
@@ -199,8 +198,7 @@ class CallbackQueueTest {
     }
 
     private void revoke(Runnable second) {
-        queue.add(steps(Kind.REVOKED, second));
-        queue.endTerm();
+        queue.endTerm(steps(Kind.REVOKED, second));
     }
 
     private List<CallbackStep> steps(Kind kind, Runnable second) {
