@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
@@ -21,6 +22,7 @@ import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.RunOnceTasks;
 import io.omnipaxos.spring.StaleTokenException;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
+import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.JobKey;
 import io.omnipaxos.spring.scheduling.KeyedJobOptions;
 import io.omnipaxos.spring.scheduling.KeyedJobs;
@@ -117,6 +119,8 @@ abstract class RunOutcomeContract {
                         "--omnipaxos.storage.type=memory",
                         "--omnipaxos.fencing.initialize-schema=always",
                         "--omnipaxos.handover.drain-timeout=3s");
+        RestartableNode node = context.getBean(RestartableNode.class);
+        await().until(() -> node.status().orElseThrow().features().level() >= Services.OPERATIONS_LEVEL);
     }
 
     @AfterAll
