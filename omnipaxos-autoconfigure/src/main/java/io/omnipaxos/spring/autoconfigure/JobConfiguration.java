@@ -33,6 +33,8 @@ import org.springframework.context.annotation.Lazy;
 @AutoConfiguration
 class JobConfiguration {
 
+    private static final Duration SILENCE = Duration.ofSeconds(5);
+
     /** Every node applies the records, whether or not it runs jobs. */
     @Bean
     @ConditionalOnMissingBean
@@ -126,12 +128,13 @@ class JobConfiguration {
         return jobs;
     }
 
-    /** A request to a paused node fails only at its timeout, so the node must also have responded recently. */
+    /** A node that is paused or cut off for a moment still runs its jobs, although requests to it fail. */
     private static boolean isInContact(RestartableNode node, long pid, DerivedSettings settings) {
-        Duration recently = Collections.max(List.of(settings.leaseDuration(), settings.electionTimeout()));
+        Duration recently = Collections.max(List.of(SILENCE, settings.leaseDuration(), settings.electionTimeout()));
+        boolean embedded = settings.properties().mode() != OmniPaxosProperties.Mode.DATABASE;
         return node.status().stream()
                 .flatMap(status -> status.peers().stream())
-                .filter(peer -> peer.pid() == pid && peer.reachable())
+                .filter(peer -> peer.pid() == pid && (embedded || peer.reachable()))
                 .flatMap(peer -> Stream.ofNullable(peer.lastContact()))
                 .anyMatch(silence -> silence.compareTo(recently) < 0);
     }
