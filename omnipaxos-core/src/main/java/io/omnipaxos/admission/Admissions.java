@@ -5,6 +5,7 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkMonitor;
 import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Admissions {
 
+    private static final Duration LONG_WORK = Duration.ofSeconds(1);
+
     private final LeaseClock clock;
     private final Supplier<NotLeaderException> refusal;
     private final TokenRenewal renewal;
@@ -52,6 +55,9 @@ public final class Admissions {
         this.key = renewal instanceof WorkOwner owner ? owner.key() : new WorkContext.Key<>();
         this.clock = clock;
         this.refusal = refusal;
+        if (renewal instanceof WorkMonitor monitor) {
+            monitor.monitor(running);
+        }
     }
 
     private @Nullable Running bound() {
@@ -60,7 +66,7 @@ public final class Admissions {
 
     /** Returns whether no work is running, not counting abandoned or continuous work. */
     public boolean isIdle() {
-        return running.stream().allMatch(work -> work.isAbandoned() || work.isContinuous());
+        return running.stream().noneMatch(Running::isAwaited);
     }
 
     /** Returns whether no work is running or being admitted. */
@@ -283,6 +289,8 @@ public final class Admissions {
         private volatile @Nullable Running outermost;
         private volatile boolean abandonsNested;
         private volatile boolean continuous;
+        private volatile boolean dependsOnToken;
+        private volatile long longAfterNanos = LONG_WORK.toNanos();
         private volatile boolean threadInterrupted;
         private @Nullable Thread thread;
         private boolean interrupted;
@@ -295,6 +303,35 @@ public final class Admissions {
         boolean isContinuous() {
             Running outer = outermost;
             return outer == null ? continuous : outer.continuous;
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return !over && !isAbandoned() && !isContinuous();
+        }
+
+        @Override
+        public void dependOnToken() {
+            if (dependsOnToken) {
+                return;
+            }
+            dependsOnToken = true;
+            Running outer = outermost;
+            if (outer != null) {
+                outer.dependOnToken();
+            } else if (renewal instanceof WorkMonitor monitor && needsExtendedLease(fencingToken, clock.nanos())) {
+                monitor.extendLease();
+            }
+        }
+
+        @Override
+        public void setLongAfter(Duration age) {
+            longAfterNanos = age.toNanos();
+        }
+
+        @Override
+        public boolean needsExtendedLease(long token, long nowNanos) {
+            return dependsOnToken && fencingToken == token && nowNanos - admittedNanos >= longAfterNanos && isAwaited();
         }
 
         @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param survivorId selects this node's storage for a {@linkplain BootstrapSettings#survivor() quorum recovery}; null if the
  *     storage is empty
  * @param conflict describes peers with another cluster identity or initial configuration; null if there are none
- * @param advice the step that restores a leader; null while the node knows one and its storage works
+ * @param advice the step that restores a leader or completes a membership change; null if none is needed
  */
 public record ClusterStatus(
         @Nullable ClusterIdentity identity,

@@ -16,6 +16,7 @@ import io.omnipaxos.internal.runtime.NodeContext;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.NodeStatusReport;
 import io.omnipaxos.internal.runtime.NodeView;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.message.MessageLimits;
@@ -345,6 +346,9 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
     @Override
     public CompletableFuture<Committed> append(int service, byte[] command) {
         long token = leadership.admissions().boundTokenOrNone();
+        if (token != 0) {
+            AdmittedWork.currentDependsOnToken();
+        }
         long[] fences = sessions == null ? NO_TOKENS : sessions.boundTokens();
         long limit = MessageLimits.commandBytes(settings.maxMessageBytes()) - FencedCommand.overhead(fences);
         if (command.length > limit) {

@@ -18,6 +18,7 @@ final class GivenGrants {
     private final Parts parts;
     private final BooleanSupplier stands;
     private final RestartWait restartWait;
+    private final OutageGrace outageGrace;
     /** Whose heartbeat said last that it can lead, and for how long that counts. */
     private Ballot able = Ballot.NONE;
 
@@ -32,8 +33,13 @@ final class GivenGrants {
     GivenGrants(Parts parts, long largestGrantNanos, BooleanSupplier stands) {
         this.parts = parts;
         this.stands = stands;
+        this.outageGrace = new OutageGrace(parts);
         this.restartWait = new RestartWait(
                 parts.effects(), parts.settings().lease().durationNanos(), largestGrantNanos, parts.nowNanos());
+    }
+
+    OutageGrace outageGrace() {
+        return outageGrace;
     }
 
     /** How long this node would wait after a restart. */
@@ -50,6 +56,7 @@ final class GivenGrants {
         if (!parts.paxos().isOfPromisedBallot(heartbeat.ballot())) {
             return false;
         }
+        outageGrace.heartbeat(heartbeat);
         able = heartbeat.happy() ? heartbeat.ballot() : Ballot.NONE;
         doubtNanos = heartbeat.leaseNanos() / DOUBT;
         ableUntilNanos = parts.nowNanos() + heartbeat.leaseNanos() + doubtNanos;

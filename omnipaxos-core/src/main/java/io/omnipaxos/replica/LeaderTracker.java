@@ -17,6 +17,9 @@ final class LeaderTracker {
     private long fencingToken;
     private ClockReading heardAt;
 
+    /** Until when the known leader cannot be replaced, because of an extended lease. Commands wait for it that long. */
+    private long extendedUntilNanos = Long.MIN_VALUE;
+
     /** When the last leader was lost, and how long after the last sign of it; null while there is one, and before the first. */
     private @Nullable Loss loss;
 
@@ -46,6 +49,9 @@ final class LeaderTracker {
             fencingToken = heartbeat.fencingToken();
             Ballot ballot = heartbeat.ballot();
             become(ballot, () -> "node " + ballot.pid() + " leads with token " + heartbeat.fencingToken());
+            if (heartbeat.happy() && parts.isExtended(heartbeat)) {
+                extendedUntilNanos = parts.nowNanos() + heartbeat.leaseNanos();
+            }
         }
     }
 
@@ -87,7 +93,7 @@ final class LeaderTracker {
         if (known == null) {
             return;
         }
-        long lease = parts.settings().lease().durationNanos();
+        long lease = lostAtNanos() - heardAt.nanos();
         if (parts.paxos().promised().isAbove(known)) {
             become(null, () -> "node " + parts.paxos().promised().pid() + " is a candidate with a higher ballot");
         } else if (parts.nowNanos() >= lostAtNanos()) {
@@ -100,7 +106,9 @@ final class LeaderTracker {
     long lostAtNanos() {
         return leader == null
                 ? Long.MAX_VALUE
-                : heardAt.nanos() + parts.settings().lease().durationNanos();
+                : Math.max(
+                        extendedUntilNanos,
+                        heardAt.nanos() + parts.settings().lease().durationNanos());
     }
 
     /** This node promised a ballot to whoever may lead next. */
@@ -115,6 +123,7 @@ final class LeaderTracker {
         if (!changed) {
             return;
         }
+        extendedUntilNanos = Long.MIN_VALUE;
         Failover failover = newLeader == null ? null : takeFailover();
         if (newLeader == null) {
             loss = new Loss(parts.nowNanos(), Duration.ofNanos(parts.nowNanos() - heardAt.nanos()));

@@ -22,6 +22,7 @@ final class LeadershipState {
     private final Ballot ballot;
     private final long leadershipIndex;
     private final HeldLease held;
+    private final LeaseExtension extension;
     private final QuorumContact contact;
     private final SlowDiskWatch disk;
     private final long graceNanos;
@@ -39,6 +40,7 @@ final class LeadershipState {
         this.closing = leadershipIndex.isEmpty();
         int writeQuorum = parts.configuration().quorums().write();
         this.held = new HeldLease(ballot, settings.pid(), writeQuorum, settings.lease());
+        this.extension = new LeaseExtension(ballot, parts);
         this.graceNanos = settings.lease().durationNanos() / HEARTBEATS_PER_LEASE;
         this.contact =
                 new QuorumContact(writeQuorum, graceNanos, settings.lease().durationNanos());
@@ -53,6 +55,10 @@ final class LeadershipState {
 
     HeldLease held() {
         return held;
+    }
+
+    LeaseExtension extension() {
+        return extension;
     }
 
     QuorumContact contact() {
@@ -81,7 +87,7 @@ final class LeadershipState {
     /** What answers «do I lead»: null before leadership is granted, and after it was revoked. */
     @Nullable
     Lease lease() {
-        return granted ? held.lease(leadershipIndex) : null;
+        return granted ? extension.extend(held.lease(leadershipIndex)) : null;
     }
 
     /** Whether leadership is granted and the lease holds. */
@@ -92,7 +98,7 @@ final class LeadershipState {
 
     /** Grants leadership if everything for it is there, and revokes it once the lease has been over for the grace. */
     void check(ClockReading now, long appliedIndex, boolean follows) {
-        Lease lease = held.lease(leadershipIndex);
+        Lease lease = extension.extend(held.lease(leadershipIndex));
         boolean holds = lease != null && lease.holdsAt(now);
         if (!granted && holds && follows && !ending && !closing && appliedIndex >= leadershipIndex) {
             granted = true;

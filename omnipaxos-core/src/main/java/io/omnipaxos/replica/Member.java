@@ -6,9 +6,11 @@ import io.omnipaxos.effect.EffectsBuilder;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.effect.Membership;
 import io.omnipaxos.election.Election;
+import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.lease.PromiseGate;
 import io.omnipaxos.log.LeadershipEntry;
 import io.omnipaxos.log.StopSign;
+import io.omnipaxos.message.ElectionMessage;
 import io.omnipaxos.message.LeaseMessage;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.replication.PaxosSettings;
@@ -80,7 +82,8 @@ final class Member {
                 log,
                 effects,
                 new PaxosSurroundings());
-        this.parts = new Parts(settings, configuration, time, election, effects, log, paxos, gate);
+        this.parts =
+                new Parts(settings, configuration, time, election, effects, log, paxos, gate, Workload.of(elections));
         this.introductions = new Introductions(settings, identity, effects, cluster, membership);
         this.own = new OwnLeadership(parts, this::takeStopSign);
         this.reconfiguration = new Reconfiguration(parts, own, introductions, () -> stands);
@@ -193,6 +196,8 @@ final class Member {
     void handle(long from, Message message) {
         if (message instanceof LeaseMessage.HeartbeatAnswer) {
             reconfiguration.voted(from);
+        } else if (message instanceof ElectionMessage.HeartbeatReply) {
+            grants.outageGrace().replied(from);
         }
         messages.handle(from, message);
     }
@@ -366,7 +371,7 @@ final class Member {
                 parts.nowNanos(),
                 isEligible() && parts.gate().isOpen(parts.nowNanos()),
                 parts.paxos().isLeading(),
-                isCandidate() && own.mayStandAgain(),
+                isCandidate() && own.mayStandAgain() && !grants.outageGrace().isRunning(),
                 own.isAble(),
                 isLed());
     }

@@ -274,7 +274,10 @@ final class OwnLeadership {
         // Once a tick, so that an election of changing mind makes no storm of messages.
         boolean changed = !current.isClosing() && canLead(current) != saidHappy && parts.ticks() != changedAtTick;
         changedAtTick = changed ? parts.ticks() : changedAtTick;
-        if (present == current && (changed || (late && current.leadsAt(parts.now()))) && asksForGrants(current)) {
+        boolean extending = !current.extension().isRequested() && extendsLease(current);
+        if (present == current
+                && (changed || extending || (late && current.leadsAt(parts.now())))
+                && asksForGrants(current)) {
             askEverybody(current);
         }
         if (present == current) {
@@ -327,6 +330,7 @@ final class OwnLeadership {
         heard(from);
         if (present != null && answer.ballot().equals(present.ballot())) {
             present.held().answered(from, answer.round(), answer.granted());
+            present.extension().answered(from, answer);
             if (answer.granted()) {
                 present.contact().granted(from, answer.round(), parts.nowNanos());
             }
@@ -455,10 +459,10 @@ final class OwnLeadership {
 
     /** @param followed false if it just turned out that no write quorum renews its grants */
     private void sendHeartbeat(LeadershipState current, List<Long> receivers, boolean followed) {
-        long leaseNanos = parts.settings().lease().durationNanos();
         saidHappy = canLead(current);
         boolean happy = saidHappy && followed;
         long round = current.held().beginRound(parts.now(), happy);
+        long leaseNanos = current.extension().beginRound(parts.now(), happy, extendsLease(current));
         if (happy) {
             parts.gate().grant(current.ballot(), parts.nowNanos() + leaseNanos);
         }
@@ -474,6 +478,13 @@ final class OwnLeadership {
         receivers.forEach(pid -> parts.send(pid, heartbeat));
     }
 
+    /** A leader that has already lost its quorum would only delay its successor by beginning an extension. */
+    private boolean extendsLease(LeadershipState current) {
+        return parts.workload().needsExtendedLease()
+                && (current.extension().isRequested()
+                        || (current.isGranted() && current.contact().isThere()));
+    }
+
     private boolean canLead(LeadershipState current) {
         return parts.election().happy() && isAble() && !current.isClosing();
     }
@@ -486,6 +497,9 @@ final class OwnLeadership {
         boolean waiting = parts.paxos().isLeading() && decided < parts.log().acceptedIndex();
         if (!waiting || decided != decidedAtLastTick) {
             undecidedSinceTick = parts.ticks();
+        } else if (!parts.election().happy()) {
+            // Time without a quorum does not count. The leader gets no grants meanwhile, so it blocks no election.
+            undecidedSinceTick++;
         }
         decidedAtLastTick = decided;
         answersReadAtTick = parts.ticks() - parts.log().writingTicks();

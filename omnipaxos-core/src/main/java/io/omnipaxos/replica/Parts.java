@@ -4,7 +4,9 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.EffectsBuilder;
 import io.omnipaxos.election.Election;
+import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.lease.PromiseGate;
+import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.replication.ReplicaLog;
 import io.omnipaxos.replication.SequencePaxos;
@@ -21,6 +23,7 @@ final class Parts {
     private final ReplicaLog log;
     private final SequencePaxos paxos;
     private final PromiseGate gate;
+    private final Workload workload;
     private final List<Long> peers;
 
     Parts(
@@ -31,7 +34,8 @@ final class Parts {
             EffectsBuilder effects,
             ReplicaLog log,
             SequencePaxos paxos,
-            PromiseGate gate) {
+            PromiseGate gate,
+            Workload workload) {
         this.settings = settings;
         this.configuration = configuration;
         this.time = time;
@@ -40,6 +44,7 @@ final class Parts {
         this.log = log;
         this.paxos = paxos;
         this.gate = gate;
+        this.workload = workload;
         this.peers = configuration.peersOf(settings.pid());
     }
 
@@ -69,6 +74,16 @@ final class Parts {
 
     PromiseGate gate() {
         return gate;
+    }
+
+    Workload workload() {
+        return workload;
+    }
+
+    /** Whether a leader asks for an extended lease. One that merely has a longer timeout than this node can look the same. */
+    boolean isExtended(LeaderHeartbeat heartbeat) {
+        return workload.extendedLeaseNanos() > 0
+                && heartbeat.leaseNanos() > settings.lease().durationNanos();
     }
 
     List<Long> peers() {

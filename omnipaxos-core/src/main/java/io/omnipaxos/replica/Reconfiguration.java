@@ -1,6 +1,7 @@
 package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.effect.Notice;
 import io.omnipaxos.log.StopSign;
 import io.omnipaxos.message.LearningMessage.Ahead;
@@ -33,6 +34,10 @@ final class Reconfiguration {
     private final Map<Long, Candidate> candidates = new TreeMap<>();
     private @Nullable ClusterConfiguration wanted;
     private boolean asked;
+
+    /** Whether the change was ready, but had to wait for running work. */
+    private boolean deferred;
+
     private boolean ending;
     private boolean appended;
     private long sinceTick;
@@ -59,12 +64,16 @@ final class Reconfiguration {
         this.introductions = introductions;
     }
 
-    /** Begins a change, or refuses it in words. */
+    /** Begins a change, or refuses it in words. It replaces one that waits for running work. */
     void request(ClusterConfiguration next) {
         ClusterConfiguration present = parts.configuration();
         if (!own.leads()) {
             refuse("this node does not lead");
-        } else if (wanted != null) {
+        } else if (wanted != null && ending && !appended && (deferred || !asked) && next.matches(wanted)) {
+            wanted = next;
+            asked = true;
+            parts.workload().stopWaiting();
+        } else if (wanted != null && (ending || !deferred)) {
             refuse("the change to nodes " + wanted.nodes() + " is in progress");
         } else if (own.isEnding() || parts.log().stopSign() != null) {
             refuse("leadership is being given up; ask the next leader");
@@ -147,16 +156,39 @@ final class Reconfiguration {
         } else if (!own.leads()) {
             giveUp("leadership was lost before the change was decided upon; nothing was changed");
         } else if (!ending && own.isEnding()) {
-            giveUp("leadership is being given up; nothing was changed");
+            // Without this node, the others may need the vote that is being admitted.
+            ending = deferred && !asked && !stands.getAsBoolean() && whatIsMissing(next) == null;
+            if (!ending) {
+                giveUp("leadership is being given up; nothing was changed");
+            }
+        } else if (!ending && deferred && !asked && next.nodes().stream().allMatch(pid -> applicant(pid) == null)) {
+            giveUp("no node asks to be admitted any more");
         } else if (!ending) {
             String missing = whatIsMissing(next);
-            if (missing == null) {
+            if (missing == null && !isQuorumLeaving() && !parts.workload().allowsReconfiguration(asked)) {
+                deferred = true;
+                sinceTick = parts.ticks();
+            } else if (missing == null) {
                 ending = true;
                 own.endForReconfiguration("the next configuration is " + next.nodes());
             } else if (parts.ticks() - sinceTick > patienceTicks() && !isAnyCatchingUp(next)) {
                 giveUp(missing + "; nothing was changed");
             }
+        } else if (isQuorumLeaving()) {
+            parts.workload().stopWaiting();
         }
+    }
+
+    /**
+     * Whether a voter that the quorum needs is shutting down. It keeps voting during a drain, so this is the last chance to admit
+     * another one. If it returned with an empty disk too, only an operator could recover the cluster.
+     */
+    private boolean isQuorumLeaving() {
+        List<Long> voters = parts.peers().stream().filter(own::isInStep).toList();
+        long staying =
+                voters.stream().filter(pid -> !parts.workload().isStopping(pid)).count();
+        Quorums quorums = parts.configuration().quorums();
+        return staying < voters.size() && staying + 1 < Math.max(quorums.read(), quorums.write());
     }
 
     /** All work has ended: takes the last entry of this configuration, null if none is wanted. */
@@ -211,6 +243,7 @@ final class Reconfiguration {
     private void begin(ClusterConfiguration next, boolean onRequest) {
         wanted = next;
         asked = onRequest;
+        deferred = false;
         ending = false;
         appended = false;
         sinceTick = parts.ticks();

@@ -30,7 +30,8 @@ final class Durability {
     /** The highest index that each node has had on its disk, by round and pid. */
     private final Map<Ballot, Map<Long, Long>> accepted = new HashMap<>();
 
-    private final Map<Ballot, Long> leaseNanos = new HashMap<>();
+    /** By ballot and round: the duration of a grant. */
+    private final Map<Ballot, Map<Long, Long>> leaseNanos = new HashMap<>();
 
     /** The highest index that a write quorum has had on its disks in one round. */
     private long committed;
@@ -92,7 +93,9 @@ final class Durability {
     /** Observes a message, with the durable state of its sender. */
     void sent(Envelope envelope, DurableState stored) {
         if (envelope.message() instanceof LeaderHeartbeat heartbeat) {
-            leaseNanos.put(heartbeat.ballot(), heartbeat.leaseNanos());
+            leaseNanos
+                    .computeIfAbsent(heartbeat.ballot(), ballot -> new HashMap<>())
+                    .put(heartbeat.round(), heartbeat.leaseNanos());
         }
         if (!isBackedByTheDisk(envelope, stored)) {
             invariants.broken(envelope + " is sent before it is durable: the disk has " + stored);
@@ -114,7 +117,7 @@ final class Durability {
             return hasAccepted(pid, acknowledgement.ballot(), acknowledgement.acceptedIndex());
         } else if (message instanceof HeartbeatAnswer answer) {
             return hasAccepted(pid, answer.ballot(), answer.acceptedIndex())
-                    && (!answer.granted() || hasGranted(stored, answer.ballot()));
+                    && (!answer.granted() || hasGranted(stored, answer));
         } else if (message instanceof LearningMessage.Fetch fetch) {
             return fetch.nextIndex() - 1 <= stored.acceptedIndex();
         } else if (message instanceof LearningMessage.IntroductionAnswer answer) {
@@ -146,8 +149,9 @@ final class Durability {
         return !ballot.isAbove(stored.promise());
     }
 
-    private boolean hasGranted(DurableState stored, Ballot ballot) {
-        return hasPromised(stored, ballot) && stored.largestGrantNanos() >= leaseNanos.getOrDefault(ballot, 0L);
+    private boolean hasGranted(DurableState stored, HeartbeatAnswer answer) {
+        long asked = leaseNanos.getOrDefault(answer.ballot(), Map.of()).getOrDefault(answer.round(), 0L);
+        return hasPromised(stored, answer.ballot()) && stored.largestGrantNanos() >= asked;
     }
 
     private boolean hasAccepted(long pid, Ballot round, long index) {

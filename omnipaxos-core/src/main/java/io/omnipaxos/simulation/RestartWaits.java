@@ -28,7 +28,10 @@ final class RestartWaits {
     /** Observes a message, with the durable state of its sender and the true time. */
     void sent(Envelope envelope, DurableState stored, long nanos) {
         if (envelope.message() instanceof LeaderHeartbeat heartbeat) {
-            leases.put(heartbeat.ballot(), heartbeat.leaseNanos());
+            Long former = leases.put(heartbeat.ballot(), heartbeat.leaseNanos());
+            if (former != null && former != heartbeat.leaseNanos()) {
+                streaks.clear();
+            }
         } else if (envelope.message() instanceof HeartbeatAnswer answer
                 && answer.granted()
                 && answer.ballot().equals(stored.promise())) {

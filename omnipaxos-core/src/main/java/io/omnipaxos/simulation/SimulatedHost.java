@@ -2,6 +2,7 @@ package io.omnipaxos.simulation;
 
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.runtime.NodeOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One process: it ends, or stands still while time passes. A thread of it that waits for the disk is ahead of the time of
  * everybody else, so that what it does afterwards happens later, or not at all.
  */
-final class SimulatedHost implements SimulatedProcess {
+final class SimulatedHost implements SimulatedProcess, NodeOptions.Provider {
 
     private final long pid;
     private final Timeline timeline;
@@ -22,6 +23,7 @@ final class SimulatedHost implements SimulatedProcess {
     private final Consumer<@Nullable Lease> leases;
     private final List<Runnable> held = new ArrayList<>();
     private @Nullable SimulatedThread running;
+    private NodeOptions options = NodeOptions.NONE;
     private boolean dead;
     private boolean paused;
     /** True time from which the last published lease counts. */
@@ -35,6 +37,16 @@ final class SimulatedHost implements SimulatedProcess {
         this.timeline = timeline;
         this.clock = clock;
         this.leases = leases;
+    }
+
+    /** Takes effect if the factory of the application calls it. */
+    void setOptions(NodeOptions nodeOptions) {
+        options = nodeOptions;
+    }
+
+    @Override
+    public NodeOptions options() {
+        return options;
     }
 
     /** True time as far as the running thread has come. */

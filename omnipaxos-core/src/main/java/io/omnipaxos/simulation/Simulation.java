@@ -102,8 +102,13 @@ public final class Simulation {
     void configure(long pid, NodeTuning change) {
         NodeSettings changed = change.of(node(pid).settings());
         node(pid).configure(changed);
-        longestTimeout = Collections.max(List.of(longestTimeout, changed.electionTimeout()));
+        allowFor(changed.electionTimeout());
         largestMessageBytes = Math.max(largestMessageBytes, changed.maxMessageBytes());
+    }
+
+    /** Lets the bounds on recovery allow for this election timeout. */
+    void allowFor(Duration timeout) {
+        longestTimeout = Collections.max(List.of(longestTimeout, timeout));
     }
 
     /** Scales a bound for the default election timeout to the longest timeout that the plan has set. */

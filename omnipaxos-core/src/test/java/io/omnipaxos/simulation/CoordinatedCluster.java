@@ -6,6 +6,7 @@ import io.omnipaxos.apply.Service;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.OlderRelease;
+import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
@@ -41,6 +42,7 @@ final class CoordinatedCluster {
     /** Whether a node that starts now supports only feature level 2, as release 0.3.0 does. */
     LongPredicate isOlder = pid -> false;
 
+    NodeOptions options = NodeOptions.NONE;
     long maxLockBytes = Long.MAX_VALUE;
     LongPredicate stands = pid -> true;
     Function<SimulatedProcess, List<Service>> otherServices = process -> List.of();
@@ -120,6 +122,7 @@ final class CoordinatedCluster {
     }
 
     private SimulatedApplication application(SimulatedProcess process) {
+        ((SimulatedHost) process).setOptions(options);
         Coordinator coordinator = new Coordinator(settings, maxLockBytes);
         coordinators.put(process.pid(), coordinator);
         for (String name : names.apply(process.pid())) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.OmniPaxosStartupException;
@@ -89,6 +90,7 @@ public final class Fencing {
         if (!applies(method, method.asLeader()) || settings == null) {
             return invocation.proceed();
         }
+        AdmittedWork.currentDependsOnToken();
         return FencedCall.proceed(invocation::proceed, method, grant(settings, name, leadership, token, run));
     }
 

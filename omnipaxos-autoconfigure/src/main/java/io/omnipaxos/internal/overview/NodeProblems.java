@@ -29,6 +29,8 @@ final class NodeProblems {
                     Severity.ERROR,
                     "no leader is known, so no leader-only work starts" + (advice == null ? "" : ". " + advice),
                     null));
+        } else if (embedded && status.cluster().advice() != null) {
+            problems.add(cluster(Severity.WARNING, status.cluster().advice(), self));
         }
         Stream.of(status.cluster().conflict(), session)
                 .flatMap(Stream::ofNullable)

@@ -29,6 +29,9 @@ final class DerivedSettings {
 
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(5);
 
+    /** The default duration of a session, in election timeouts. */
+    private static final int SESSION_TIMEOUTS = 6;
+
     /** The frame of a map's command. */
     private static final int COMMAND_OVERHEAD_BYTES = 128;
 
@@ -100,6 +103,20 @@ final class DerivedSettings {
 
     Duration leaseDuration() {
         return Objects.requireNonNullElseGet(properties.lease().duration(), this::electionTimeout);
+    }
+
+    /**
+     * Returns the lease for long work, or zero if the application has chosen its lease. A name survives a pause of the leader for as
+     * long: an election and a session. The log stands still for this time after a crash, so longer sessions do not count.
+     */
+    static Duration extendedLease(OmniPaxosProperties properties, NodeSettings node) {
+        Duration timeout = node.electionTimeout();
+        if (properties.lease().duration() != null || !node.leaseDuration().equals(timeout)) {
+            return Duration.ZERO;
+        }
+        Duration longest = timeout.multipliedBy(SESSION_TIMEOUTS);
+        Duration session = properties.session().duration();
+        return timeout.plus(session == null || session.compareTo(longest) > 0 ? longest : session);
     }
 
     /** Five times in a lease, but no faster than the clock ticks. */

@@ -5,6 +5,7 @@ import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.internal.runtime.NamedHost;
+import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.Host;
@@ -76,11 +77,12 @@ class NodeConfiguration {
             NodeSettings omniPaxosNodeSettings,
             OmniPaxosConnectionDetails omniPaxosConnectionDetails,
             ApplicationContext context) {
-        return PropertiesStorage.factory(
+        StorageFactory factory = PropertiesStorage.factory(
                 omniPaxosDerivedSettings,
                 omniPaxosNodeSettings,
                 omniPaxosConnectionDetails,
                 new DefaultCluster(context));
+        return (BuiltInStorageFactory) factory::open;
     }
 
     @Bean
@@ -125,6 +127,10 @@ class NodeConfiguration {
             NodeDirectory omniPaxosNodeDirectory,
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities) {
+        NodeOptions options = new NodeOptions(
+                omniPaxosStorageFactory instanceof BuiltInStorageFactory
+                        ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
+                        : Duration.ZERO);
         Supplier<NodeFactory.Maker> makers = () -> {
             Services services = omniPaxosServices.forStart();
             List<NodeObserver> allObservers = observers.orderedStream().toList();
@@ -134,7 +140,7 @@ class NodeConfiguration {
                     transport,
                     omniPaxosLeadershipCallbacks,
                     allObservers,
-                    new NamedHost(Host.machine(), omniPaxosNodeDirectory),
+                    new NamedHost(Host.machine(), omniPaxosNodeDirectory, options),
                     omniPaxosDerivedSettings.properties().election(),
                     services);
         };

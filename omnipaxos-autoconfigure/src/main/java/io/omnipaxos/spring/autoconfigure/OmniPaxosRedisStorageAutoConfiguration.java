@@ -4,6 +4,7 @@ import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.RedisStorage;
 import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.spring.redis.RedisStorageSettings;
+import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -36,14 +37,15 @@ public final class OmniPaxosRedisStorageAutoConfiguration {
     StorageFactory omniPaxosStorageFactory(
             RedisConnectionFactory connections, NodeSettings omniPaxosNodeSettings, OmniPaxosProperties properties) {
         RedisStorage redis = properties.storage().redis();
+        Duration extended = DerivedSettings.extendedLease(properties, omniPaxosNodeSettings);
         RedisStorageSettings settings = new RedisStorageSettings(
                 redis.keyPrefix(),
                 omniPaxosNodeSettings.clusterId(),
                 omniPaxosNodeSettings.pid(),
-                omniPaxosNodeSettings.leaseDuration(),
+                extended.isZero() ? omniPaxosNodeSettings.leaseDuration() : extended,
                 redis.commandTimeout(),
                 redis.ownerTimeout(),
                 redis.acceptDataLoss());
-        return () -> io.omnipaxos.spring.redis.RedisStorage.open(connections, settings);
+        return (BuiltInStorageFactory) () -> io.omnipaxos.spring.redis.RedisStorage.open(connections, settings);
     }
 }

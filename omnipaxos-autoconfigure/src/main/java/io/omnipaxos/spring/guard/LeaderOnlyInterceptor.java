@@ -9,6 +9,7 @@ import io.omnipaxos.internal.names.NamedWork;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.internal.timers.Timers;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -288,6 +289,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         return call.proceed(() -> {
             String name = placeholders.apply(rules.of(invocation).name(invocation.getMethod()));
             long token = call.admission().fencingToken();
+            if (CallObserver.CURRENT.get() == null && rules.of(invocation).isScheduled(invocation.getMethod())) {
+                // Without a run record, the next leader's timer would repeat the work.
+                AdmittedWork.currentDependsOnToken();
+            }
             return fencing.get().proceedAsLeader(invocation, name, leaderships.get(name), token, call.run());
         });
     }

@@ -15,7 +15,9 @@ final class ClusterAdvice {
 
     private ClusterAdvice() {}
 
-    static ClusterStatus status(long pid, UUID storage, ReplicaView view, boolean storageHangs) {
+    /** @param membership what a pending membership change waits for, or null */
+    static ClusterStatus status(
+            long pid, UUID storage, ReplicaView view, boolean storageHangs, @Nullable String membership) {
         ReplicaStatus replica = view.status();
         Clearance clearance = view.clearance();
         if (replica == null || clearance == null) {
@@ -23,7 +25,7 @@ final class ClusterAdvice {
         }
         ClusterIdentity identity = view.node().clusterIdentity();
         String survivorId = replica.acceptedIndex() == 0 ? null : Restoration.survivorId(pid, storage, identity);
-        String advice = null;
+        String advice = membership;
         if (storageHangs) {
             advice = STORAGE_HANGS;
         } else if (view.leader() == null) {

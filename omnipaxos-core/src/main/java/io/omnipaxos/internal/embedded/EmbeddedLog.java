@@ -19,6 +19,7 @@ import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.log.LogReader;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.message.Envelope;
+import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.node.ClusterStatus;
 import io.omnipaxos.node.Committed;
@@ -87,6 +88,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private final NodeDirectory directory;
     private final PeerSessions sessions;
     private final Reconfigurations reconfigurations;
+    private final LeaderWorkload workload;
 
     private volatile LeaderlessWatch.Candidacy candidacy = LeaderlessWatch.Candidacy.NOT_YET;
 
@@ -119,13 +121,14 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.storageId = storage.identity();
         this.restoration = restoration;
         this.announcements = announcements;
+        this.workload = new LeaderWorkload(runtime.node());
         this.storageThread = host.thread("omnipaxos-" + settings.pid() + "-storage");
         try {
             this.loop = new NodeLoop(
                     settings,
                     host,
                     storage,
-                    elections,
+                    workload.attachTo(elections),
                     restoration.rules(),
                     runtime.threads().loop(),
                     storageThread,
@@ -240,6 +243,17 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     }
 
     @Override
+    public void extendLease() {
+        loop.execute(this::refreshWorkload);
+    }
+
+    private void refreshWorkload() {
+        if (workload.refresh(host.nanos())) {
+            loop.own(Input.Woken::new);
+        }
+    }
+
+    @Override
     public boolean isTakingOver() {
         return loop.isTakingOver();
     }
@@ -291,7 +305,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
 
     @Override
     public ClusterStatus clusterStatus() {
-        return ClusterAdvice.status(settings.pid(), storageId, view, storageHangs());
+        return ClusterAdvice.status(settings.pid(), storageId, view, storageHangs(), workload.advice());
     }
 
     private boolean passes(Envelope envelope) {
@@ -302,6 +316,9 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         if (passes && PeerSessions.handles(envelope.message())) {
             if (envelope.to() == settings.pid() && envelope.clusterId().equals(settings.clusterId())) {
                 sessions.received(envelope.from(), envelope.message());
+                if (envelope.message() instanceof Stopping) {
+                    workload.stopping(envelope.from());
+                }
             }
             return false;
         }
@@ -314,6 +331,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
             loop.retainProposals(appends::isOpen);
         }
         sessions.tick();
+        refreshWorkload();
         List<Envelope> announced =
                 announcements.tick(view.configuration(), runtime.features().level(), isFounder(), loop.origin());
         if (!announced.isEmpty()) {
@@ -421,6 +439,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     @Override
     public void granted(Notice.Granted granted) {
         LOG.debug("node {} leads with token {} in ballot {}", settings.pid(), granted.fencingToken(), granted.ballot());
+        workload.granted(granted.fencingToken());
         runtime.features().raiseIfAgreed(true);
         sessions.tick();
         leadership.elected(new Tenure(granted.ballot(), granted.fencingToken()));

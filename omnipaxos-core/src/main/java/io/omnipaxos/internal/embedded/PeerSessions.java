@@ -258,9 +258,17 @@ final class PeerSessions implements SessionLog {
 
     void tick() {
         shutdown.tick(host.nanos());
-        if (leads()) {
+        if (leads() && hasQuorum()) {
             closeExpired();
         }
+    }
+
+    /** An extended lease outlasts the loss of the quorum, which counts against no session. */
+    private boolean hasQuorum() {
+        Lease lease = admissions.heldLease();
+        return lease != null
+                && host.nanos() - lease.sentAt().nanos()
+                        < settings.leaseDuration().toNanos();
     }
 
     private void closeExpired() {

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.embedded;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.SessionExpiry;
+import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.transport.PeerConnection;
@@ -95,8 +96,12 @@ final class StoppingPeers {
         ClusterConfiguration configuration = view.configuration();
         boolean together = !stoppingPeers.isEmpty();
         boolean othersHaveSessions = othersHaveSessions();
+        Leader leader = view.leader();
         if (draining || together || othersHaveSessions) {
             configuration.peersOf(settings.pid()).forEach(pid -> sender.accept(pid, new Stopping(draining)));
+        } else if (leader != null && leader.pid() != settings.pid()) {
+            // It may be putting off a membership change that needs this node's vote.
+            sender.accept(leader.pid(), new Stopping(false));
         }
         boolean needed = isNeededForQuorum(configuration);
         // A node that stops alone does not wait for its own locks, which may be held until its application is

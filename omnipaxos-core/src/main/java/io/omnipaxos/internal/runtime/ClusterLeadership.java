@@ -3,6 +3,7 @@ package io.omnipaxos.internal.runtime;
 import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.tenure.Grantor;
+import io.omnipaxos.internal.tenure.IdleWait;
 import io.omnipaxos.internal.tenure.LeadershipContext;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Leader;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLeadership implements Grantor {
 
+    /** No work starts during a drain, so even one that spares runs must end if a run hangs. */
+    private static final Duration MIN_SPARING_DRAIN = Duration.ofMinutes(10);
+
     private final NodeSettings settings;
     private final NodeView view;
     private final Supplier<List<Long>> members;
@@ -40,12 +44,17 @@ public final class ClusterLeadership implements Grantor {
     /** The tenure that {@link #lapsed} has suspended. */
     private @Nullable Tenure lapsed;
 
+    /** Until when the drain timeout of a handover is put off; null for an ordinary handover. */
+    private @Nullable Long sparesRunsUntilNanos;
+
     /** The log's part in a handover. See {@link Grantor}. */
     interface Protocol {
 
         void endLeadership(long successor, boolean evenIfNobodyFollows);
 
         void release(Ballot ballot, long successor);
+
+        default void extendLease() {}
 
         /** Returns whether this node is about to become leader. */
         default boolean isTakingOver() {
@@ -99,6 +108,7 @@ public final class ClusterLeadership implements Grantor {
     /** Reports that an elected leader has lost its lease. Outside a handover, it may resume until a later leader is known. */
     public void lapsed(Tenure tenure, String reason) {
         if (local.isHandingOver()) {
+            limitHandover();
             local.revoked(tenure, reason);
         } else {
             lapsed = tenure;
@@ -124,7 +134,33 @@ public final class ClusterLeadership implements Grantor {
     public void beginHandover(Ballot ballot, long successor, String reason) {
         takenOver.complete(null);
         takenOver = successor == 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
-        local.beginHandover(ballot, successor, reason);
+        local.beginUnlimitedHandover(ballot, successor, reason);
+        if (sparesRunsUntilNanos == null) {
+            local.limitHandover();
+        }
+    }
+
+    /** Lets the handover that begins before the next tick wait for running work, at least for as long as it has already waited. */
+    public void spareRuns(IdleWait wait, long nowNanos) {
+        sparesRunsUntilNanos = nowNanos + Math.max(MIN_SPARING_DRAIN.toNanos(), wait.elapsedNanos(nowNanos));
+    }
+
+    /** Starts the drain timeout of a handover that {@linkplain #spareRuns spares runs}. */
+    public void limitHandover() {
+        sparesRunsUntilNanos = null;
+        local.limitHandover();
+    }
+
+    void tick(long nowNanos) {
+        Long until = sparesRunsUntilNanos;
+        // An idle leadership can still have continuous work that ignores its interrupt.
+        if (until != null
+                && (stopping
+                        || nowNanos >= until
+                        || !local.isHandingOver()
+                        || admissions().isIdle())) {
+            limitHandover();
+        }
     }
 
     /** @param leader null if there is none */
@@ -213,6 +249,11 @@ public final class ClusterLeadership implements Grantor {
     @Override
     public void release(Ballot ballot, long successor) {
         started().protocol().release(ballot, successor);
+    }
+
+    @Override
+    public void extendLease() {
+        started().protocol().extendLease();
     }
 
     @Override

@@ -10,7 +10,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A host whose node announces its name, and records those of the other nodes in a directory. */
-public record NamedHost(Host host, NodeDirectory directory) implements Host, NodeDirectory.Provider {
+public record NamedHost(Host host, NodeDirectory directory, NodeOptions options)
+        implements Host, NodeDirectory.Provider, NodeOptions.Provider {
+
+    public NamedHost(Host host, NodeDirectory directory) {
+        this(host, directory, NodeOptions.NONE);
+    }
 
     @Override
     public ClockReading now() {

@@ -271,6 +271,7 @@ public final class NodeRuntime implements AppliedState.Results {
         reads.expire(nowNanos);
         features.tick();
         lastResort.tick(nowNanos);
+        leadership.tick(nowNanos);
         return expired;
     }
 

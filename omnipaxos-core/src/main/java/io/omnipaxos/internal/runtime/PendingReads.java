@@ -37,13 +37,16 @@ public final class PendingReads {
     private long lastNumber;
     private boolean closed;
 
-    private record Read(CompletableFuture<Long> future, long leaderlessNanos, long deadlineNanos) {}
+    private record Read(CompletableFuture<Long> future, long deadlineNanos) {}
 
     private static final class Question {
         private final List<Read> reads = new ArrayList<>();
         private long askedAtNanos;
         /** There was no leader when it was asked last. */
         private boolean waitsForLeader;
+
+        /** The end of the grace. It begins once the leader is known to be lost, which can take an extended lease. */
+        private long leaderlessNanos = Long.MAX_VALUE;
     }
 
     /** @param graceNanos for how long a read waits for a leader where there is none */
@@ -71,7 +74,7 @@ public final class PendingReads {
             throw new AppendException(
                     Outcome.OVERLOADED, limit + " reads of this node are already pending; try again later");
         }
-        Read read = new Read(new CompletableFuture<>(), nowNanos + graceNanos, nowNanos + timeoutNanos);
+        Read read = new Read(new CompletableFuture<>(), nowNanos + timeoutNanos);
         Question question = gathering;
         boolean isFirst = question == null;
         if (question == null) {
@@ -130,8 +133,12 @@ public final class PendingReads {
                 gathering = null;
             }
             if (index < 0) {
-                asked.values().forEach(question -> question.waitsForLeader = true);
-                unanswerable = takeUnanswered(asked.values(), read -> nowNanos >= read.leaderlessNanos);
+                for (Question question : asked.values()) {
+                    question.waitsForLeader = true;
+                    question.leaderlessNanos = Math.min(question.leaderlessNanos, question.askedAtNanos + graceNanos);
+                    moveTo(unanswerable, question.reads, read -> nowNanos >= question.leaderlessNanos);
+                }
+                asked.values().removeIf(question -> question.reads.isEmpty());
             } else {
                 List<Read> waiting = answered.computeIfAbsent(index, unseen -> new ArrayList<>());
                 asked.values().forEach(question -> waiting.addAll(question.reads));

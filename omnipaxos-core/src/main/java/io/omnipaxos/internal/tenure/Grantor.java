@@ -37,6 +37,9 @@ public interface Grantor {
      */
     void endLeadership(long successor, boolean evenIfNobodyFollows);
 
+    /** Running work has begun to need an extended lease. Thread-safe. */
+    default void extendLease() {}
+
     /** Called when a handover begins. The release also waits for the returned future. */
     default CompletableFuture<Void> readyToRelease() {
         return CompletableFuture.completedFuture(null);

@@ -8,7 +8,9 @@ import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.Listeners.Election;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkMonitor;
 import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -21,6 +23,7 @@ import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.NodeEvent;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +53,7 @@ public final class LocalLeadership implements Leadership {
     private final LeadershipLog log;
     private final Listeners listeners;
 
+    private Collection<? extends AdmittedWork> running = List.of();
     private volatile @Nullable Started started;
 
     /** Kept after a stop, because a callback can outlast it. */
@@ -110,6 +115,11 @@ public final class LocalLeadership implements Leadership {
     /** Returns the admissions, to which the grantor publishes each lease. Thread-safe. */
     public Admissions admissions() {
         return admissions;
+    }
+
+    /** Returns the running work that ends by itself. Thread-safe. */
+    public Stream<? extends AdmittedWork> awaitedWork() {
+        return running.stream().filter(AdmittedWork::isAwaited);
     }
 
     /** Thread-safe. */
@@ -371,6 +381,7 @@ public final class LocalLeadership implements Leadership {
     @Override
     @SuppressWarnings("deprecation")
     public boolean isLeader() {
+        noteUse();
         Election election = listeners.election();
         boolean leads = admitsWork();
         if (!leads) {
@@ -378,6 +389,13 @@ public final class LocalLeadership implements Leadership {
             admissions.noteDenial();
         }
         return leads;
+    }
+
+    /** Work that asks for its leadership or its token stops when it loses them. */
+    private void noteUse() {
+        if (name.isEmpty() && !QuietChecks.isQuiet()) {
+            AdmittedWork.currentDependsOnToken();
+        }
     }
 
     /** As {@link #isLeader}, for a report. The calling thread's work does not count as told to stop. */
@@ -399,6 +417,7 @@ public final class LocalLeadership implements Leadership {
 
     @Override
     public long fencingToken() {
+        noteUse();
         return admissions.boundToken();
     }
 
@@ -416,6 +435,7 @@ public final class LocalLeadership implements Leadership {
     @Override
     @SuppressWarnings("deprecation")
     public boolean holdsLease(long fencingToken) {
+        noteUse();
         Election election = listeners.election();
         LeaseState state = leaseState(fencingToken);
         if (state == LeaseState.SUSPENDED) {
@@ -440,6 +460,7 @@ public final class LocalLeadership implements Leadership {
 
     @Override
     public Admission admit() {
+        noteUse();
         Election election = listeners.election();
         try {
             return grantor.decorate(admissions.admit());
@@ -502,7 +523,17 @@ public final class LocalLeadership implements Leadership {
         return name.isEmpty() ? "Leadership of the cluster" : "Leadership '" + name + "'";
     }
 
-    private final class Renewal implements TokenRenewal {
+    private final class Renewal implements WorkMonitor {
+
+        @Override
+        public void monitor(Collection<? extends AdmittedWork> work) {
+            running = work;
+        }
+
+        @Override
+        public void extendLease() {
+            grantor.extendLease();
+        }
 
         @Override
         public CompletableFuture<Boolean> renew(long token) {

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.token;
 
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** An admission as its leadership knows it, without the decorators that the application sees. Thread-safe. */
@@ -21,6 +22,26 @@ public interface AdmittedWork {
                     .orElse(null);
         }
     }
+
+    /** Declares that the calling thread's work, if it has any, would fail or be repeated if its token ended. */
+    static void currentDependsOnToken() {
+        WorkContext context = WorkContext.current();
+        if (!context.isEmpty()) {
+            context.values(AdmittedWork.class).forEach(AdmittedWork::dependOnToken);
+        }
+    }
+
+    /** See {@link #currentDependsOnToken}. Applies to the outermost work. */
+    void dependOnToken();
+
+    /** Sets the age from which this work counts as long. Defaults to one second. */
+    void setLongAfter(Duration age);
+
+    /** Returns whether this work has the token, depends on it, and is long. */
+    boolean needsExtendedLease(long token, long nowNanos);
+
+    /** Returns whether this work is running and ends by itself: it is neither abandoned nor continuous. */
+    boolean isAwaited();
 
     /** Returns the renewal of this work's leadership. */
     TokenRenewal renewal();

@@ -10,6 +10,7 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class JobEffects {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    private static final Duration SHORT_RUN = Duration.ofMillis(200);
+    private static final Duration RECENTLY = Duration.ofMinutes(2);
 
     private final Job job;
     private final JobTicker ticker;
@@ -201,6 +205,7 @@ final class JobEffects {
             admission.close();
             return null;
         }
+        describeToLease(ref, admission);
         RunIdentity identity = new RunIdentity(job.name(), ref.id(), ref.claim(), job::record);
         return new Run(
                 identity,
@@ -209,6 +214,23 @@ final class JobEffects {
                 environment.thread()::nanos,
                 timer.task().launcher()::addSpares,
                 changed -> job.changed(ref, changed));
+    }
+
+    /** An extended lease slows a failover for seconds after its run, so a job with frequent short runs does not begin with one. */
+    private void describeToLease(RunRef ref, Admission admission) {
+        AdmittedWork admitted = job.scope().leadershipName().isEmpty() ? AdmittedWork.of(admission) : null;
+        if (admitted == null) {
+            return;
+        }
+        boolean usuallyShort = !ref.isRecorded()
+                || job.record().runs().stream()
+                        .filter(run -> ref.claim().startedAt() - run.claim().startedAt() < RECENTLY.toMillis())
+                        .anyMatch(run -> run.durationMillis() >= 0 && run.durationMillis() < SHORT_RUN.toMillis());
+        admitted.setLongAfter(usuallyShort ? SHORT_RUN : Duration.ZERO);
+        if (!ref.isRecorded()) {
+            // The next leader could not know that it has to wait for this run.
+            admitted.dependOnToken();
+        }
     }
 
     private void change(Run run, Effect.Action action) {

@@ -1,0 +1,139 @@
+package io.omnipaxos.internal.embedded;
+
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.election.Election;
+import io.omnipaxos.internal.runtime.ClusterLeadership;
+import io.omnipaxos.internal.runtime.NodeContext;
+import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.tenure.IdleWait;
+import io.omnipaxos.internal.workload.Workload;
+import io.omnipaxos.node.Elections;
+import io.omnipaxos.node.NodeEvent;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells the replica what the work of the cluster's leadership needs. Used on the loop, unless a method says otherwise. */
+final class LeaderWorkload implements Workload {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+
+    /** Work that lasts longer is taken to be endless. */
+    private static final Duration MAX_WAIT = Duration.ofHours(12);
+
+    private static final String WAITING =
+            "A membership change waits for the leader's running work, and the nodes that it admits have no vote until then."
+                    + " Stop no other member meanwhile. To end the wait, and interrupt the work after the drain timeout, use the"
+                    + " action 'reconfigure'";
+
+    private final NodeContext node;
+    private final ClusterLeadership leadership;
+    private final long extendedLeaseNanos;
+    private final long timeoutNanos;
+    private final Map<Long, Long> stoppingUntilNanos = new TreeMap<>();
+
+    private long token;
+    private boolean needsExtendedLease;
+
+    private @Nullable IdleWait wait;
+    private long askedAtNanos;
+    private volatile boolean reported;
+
+    private record ElectionFactory(Election.Factory delegate, Workload workload)
+            implements Election.Factory, Workload.Provider {
+
+        @Override
+        public Election of(ClusterConfiguration configuration, Ballot promise) {
+            return delegate.of(configuration, promise);
+        }
+    }
+
+    LeaderWorkload(NodeContext node) {
+        this.node = node;
+        this.leadership = node.leadership();
+        this.extendedLeaseNanos = NodeOptions.of(node.host()).extendedLease().toNanos();
+        this.timeoutNanos = node.settings().electionTimeout().toNanos();
+    }
+
+    /** Returns elections that pass this workload to their replica. */
+    Elections attachTo(Elections elections) {
+        return (settings, boot) -> new ElectionFactory(elections.of(settings, boot), this);
+    }
+
+    void granted(long fencingToken) {
+        token = fencingToken;
+        needsExtendedLease = false;
+    }
+
+    /** Looks at the running work, which is too expensive for each step. Returns whether it has begun to need an extended lease. */
+    boolean refresh(long nowNanos) {
+        if (nowNanos - askedAtNanos > timeoutNanos && !leadership.local().isHandingOver()) {
+            wait = null;
+            reported = false;
+        }
+        stoppingUntilNanos.values().removeIf(until -> until < nowNanos);
+        boolean before = needsExtendedLease;
+        needsExtendedLease = extendedLeaseNanos > 0
+                && leadership.local().awaitedWork().anyMatch(work -> work.needsExtendedLease(token, nowNanos));
+        return needsExtendedLease && !before;
+    }
+
+    @Override
+    public long extendedLeaseNanos() {
+        return extendedLeaseNanos;
+    }
+
+    @Override
+    public boolean needsExtendedLease() {
+        return needsExtendedLease;
+    }
+
+    @Override
+    public boolean allowsReconfiguration(boolean requested) {
+        long now = node.host().nanos();
+        IdleWait current = wait == null ? new IdleWait(leadership.local(), now) : wait;
+        if (requested || current.elapsedNanos(now) >= MAX_WAIT.toNanos()) {
+            return true;
+        }
+        wait = current;
+        askedAtNanos = now;
+        if (current.isOver()) {
+            leadership.spareRuns(current, now);
+            return true;
+        }
+        if (!reported && current.elapsedNanos(now) > timeoutNanos) {
+            reported = true;
+            LOG.warn(
+                    "{}. Running: {}",
+                    WAITING,
+                    leadership.admissions().runningWork().stream().limit(10).toList());
+            node.view().happened(NodeEvent.Kind.CONFIGURATION, WAITING);
+        }
+        return false;
+    }
+
+    /** A peer repeats this while it shuts down. */
+    void stopping(long pid) {
+        stoppingUntilNanos.put(pid, node.host().nanos() + timeoutNanos);
+    }
+
+    @Override
+    public boolean isStopping(long pid) {
+        return stoppingUntilNanos.containsKey(pid);
+    }
+
+    @Override
+    public void stopWaiting() {
+        leadership.limitHandover();
+    }
+
+    /** Returns what an operator should know about a waiting membership change, or null. Thread-safe. */
+    @Nullable
+    String advice() {
+        return reported ? WAITING : null;
+    }
+}

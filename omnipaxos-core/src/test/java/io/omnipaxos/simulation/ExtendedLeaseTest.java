@@ -1,0 +1,193 @@
+package io.omnipaxos.simulation;
+
+import static io.omnipaxos.simulation.Clusters.timeouts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Leadership;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@QuietNodes
+class ExtendedLeaseTest {
+
+    private final CoordinatedCluster cluster = new CoordinatedCluster(1);
+    private final Simulation simulation = cluster.simulation;
+    private SimulatedNode leader;
+    private Leadership leadership;
+    private List<Long> followers;
+
+    @BeforeEach
+    void start() {
+        cluster.options = LongRun.OPTIONS;
+        cluster.start(CoordinatedCluster.numbered(3));
+        leader = Clusters.leader(simulation);
+        leadership = leader.node().leadership();
+        followers = Clusters.others(simulation, leader).stream()
+                .map(SimulatedNode::pid)
+                .toList();
+        cluster.events.clear();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {600, 2000, 3300})
+    void line13_fencedRunNoticesNoPause(long millis) {
+        LongRun run = fencedRun();
+
+        cluster.perform(ActionKind.PAUSE, leader.pid());
+        simulation.runWhile(run::isIntact, Duration.ofMillis(millis));
+        cluster.perform(ActionKind.RESUME, leader.pid());
+        simulation.runWhile(run::isIntact, timeouts(10));
+
+        assertThat(cluster.events).noneMatch(event -> event.contains("cluster"));
+    }
+
+    @Test
+    void leaderThatIsCutOffUnderAnExtendedLeaseEndsNoSession() {
+        List<Map<String, Long>> names = namesOfFollowers();
+        LongRun run = fencedRun();
+
+        cluster.perform(ActionKind.ISOLATE, leader.pid());
+        simulation.run(timeouts(6.2));
+        cluster.perform(ActionKind.HEAL);
+        simulation.run(timeouts(3));
+
+        assertThat(run.isIntact()).isTrue();
+        assertThat(namesOfFollowers()).isEqualTo(names);
+    }
+
+    @Test
+    void callsAndNamesOfOtherNodesOutlastTheSlowerFailover() {
+        Map<String, Long> names = cluster.held(followers.get(0));
+        fencedRun();
+
+        cluster.perform(ActionKind.CRASH, leader.pid());
+        simulation.run(timeouts(2));
+
+        assertThat(cluster.await(simulation.node(followers.get(0)).node().readBarrier()))
+                .isPositive();
+        simulation.run(timeouts(2));
+        assertThat(cluster.held(followers.get(0))).isEqualTo(names);
+    }
+
+    @Test
+    void failoverDuringAFencedRunTakesAsLongAsThatOfAName() {
+        fencedRun();
+
+        assertThat(failover()).isBetween(timeouts(6.7), timeouts(7.6));
+    }
+
+    @Test
+    void failoverIsFastAgainAfterTheRun() {
+        fencedRun().end();
+        simulation.run(timeouts(7));
+
+        assertThat(failover()).isLessThan(timeouts(1.3));
+    }
+
+    @Test
+    void failoverStaysFastDuringWorkThatIsShortContinuousOrIndependentOfItsToken() {
+        new LongRun(leadership);
+        LongRun task = new LongRun(leadership);
+        task.work().markContinuous();
+        task.work().dependOnToken();
+        simulation.run(timeouts(4));
+        new LongRun(leadership).work().dependOnToken();
+        simulation.run(timeouts(1.5));
+
+        assertThat(failover()).isLessThan(timeouts(1.3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"isLeader", "holdsLease", "fencingToken", "admit", "append"})
+    @SuppressWarnings("try")
+    void workThatUsesItsLeadershipExtendsTheLease(String use) {
+        Map<String, Consumer<Long>> uses = Map.of(
+                "isLeader", token -> leadership.isLeader(),
+                "holdsLease", leadership::holdsLease,
+                "fencingToken", token -> leadership.fencingToken(),
+                "admit", token -> leadership.admit().close(),
+                "append", token -> simulation.clients().put(leader));
+        LongRun run = new LongRun(leadership);
+        try (Admission.Scope scope = run.admission.bind()) {
+            uses.get(use).accept(run.admission.fencingToken());
+        }
+
+        simulation.run(timeouts(2.5));
+
+        assertThat(leadership.leaseRemaining().orElseThrow()).isGreaterThan(timeouts(6));
+    }
+
+    @Test
+    void handoverDoesNotWaitForTheExtendedGrants() {
+        fencedRun().end();
+
+        cluster.perform(ActionKind.TRANSFER, leader.pid(), followers.get(0));
+
+        assertThat(simulation.runUntil(simulation.node(followers.get(0))::isLeader, timeouts(10)))
+                .isLessThan(timeouts(0.5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {7000, 7100, 8250, 9400, 20_000})
+    void line9_timeWithoutAQuorumDoesNotCountAsUndecided(long millis) {
+        LongRun run = new LongRun(leadership);
+
+        followers.forEach(pid -> cluster.perform(ActionKind.ISOLATE, pid));
+        Clusters.put(simulation, 1);
+        simulation.run(Duration.ofMillis(millis));
+        followers.forEach(pid -> cluster.perform(ActionKind.SLOW_DISK, pid, 1_500_000));
+        cluster.perform(ActionKind.HEAL);
+        simulation.run(timeouts(8));
+
+        assertThat(run.isIntact()).isTrue();
+    }
+
+    @Test
+    void line14_leaderMayReconnectLastAfterASharedOutage() {
+        LongRun run = fencedRun();
+
+        reconnectFollowersAfterAnOutage();
+        simulation.run(timeouts(5));
+        cluster.perform(ActionKind.HEAL);
+        simulation.run(timeouts(10));
+
+        assertThat(run.isIntact()).isTrue();
+    }
+
+    @Test
+    void line14_leaderThatDoesNotReconnectIsReplaced() {
+        fencedRun();
+
+        reconnectFollowersAfterAnOutage();
+
+        assertThat(Clusters.runUntilLeader(simulation, 10)).isNotSameAs(leader);
+    }
+
+    private void reconnectFollowersAfterAnOutage() {
+        followers.forEach(pid -> cluster.perform(ActionKind.ISOLATE, pid));
+        simulation.run(timeouts(20));
+        cluster.perform(ActionKind.MEND_BOTH, followers.get(0), followers.get(1));
+    }
+
+    private LongRun fencedRun() {
+        LongRun run = LongRun.fenced(leadership);
+        simulation.run(Duration.ofMillis(20));
+        return run;
+    }
+
+    private List<Map<String, Long>> namesOfFollowers() {
+        return followers.stream().map(cluster::held).toList();
+    }
+
+    private Duration failover() {
+        cluster.perform(ActionKind.CRASH, leader.pid());
+        return simulation.runUntil(() -> !simulation.leaders().isEmpty(), timeouts(20));
+    }
+}
