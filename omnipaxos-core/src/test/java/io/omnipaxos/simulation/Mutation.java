@@ -473,6 +473,9 @@ enum Mutation {
 
     /** The class below io.omnipaxos that searches for this defect. */
     String simulator() {
+        if (name().startsWith("LONG_WORK_")) {
+            return "simulation.LongWorkSimulation";
+        }
         if (name().startsWith("SLOT_")) {
             return "database.LockSimulation";
         }

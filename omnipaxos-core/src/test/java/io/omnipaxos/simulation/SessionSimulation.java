@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 
 /** The random scenarios of the simulator, while every node uses names and locks. */
@@ -75,13 +76,18 @@ public final class SessionSimulation {
 
     /** Runs seeds, fails at the first one with a violation, and returns how often a name or lock was granted. */
     public static long run(long from, long count, int threads) {
+        return sum(from, count, threads, seed -> new SessionSimulation(seed).run());
+    }
+
+    /** Runs any simulation in that way, and adds up its results. */
+    static long sum(long from, long count, int threads, LongUnaryOperator simulation) {
         LongStream seeds = LongStream.range(from, from + count);
         AtomicReference<Violation> found = new AtomicReference<>();
-        long grants = (threads > 1 ? seeds.parallel() : seeds)
+        long sum = (threads > 1 ? seeds.parallel() : seeds)
                 .filter(seed -> found.get() == null)
                 .map(seed -> {
                     try {
-                        return new SessionSimulation(seed).run();
+                        return simulation.applyAsLong(seed);
                     } catch (AssertionError | RuntimeException thrown) {
                         found.compareAndSet(null, new Violation("seed " + seed + ": " + thrown.getMessage(), thrown));
                         return 0;
@@ -91,7 +97,7 @@ public final class SessionSimulation {
         if (found.get() != null) {
             throw found.get();
         }
-        return grants;
+        return sum;
     }
 
     /** Runs one seed, and passes its transcript to the reader. */

@@ -1,0 +1,111 @@
+package io.omnipaxos.simulation;
+
+import static io.omnipaxos.simulation.Clusters.timeouts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.leadership.Leadership;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** A fenced run meets random faults that a name would survive. Afterwards all members vote, and a failover is fast again. */
+final class OrdinaryDay {
+
+    private final SplittableRandom random;
+    private final Simulation simulation;
+    private final long leader;
+    private final List<Long> followers;
+    private boolean diskReplaced;
+
+    OrdinaryDay(long seed) {
+        random = new SplittableRandom(seed);
+        SimulationSettings settings = SimulationSettings.of(seed, random.nextInt(4) == 0 ? 5 : 3).withDrain(timeouts(2));
+        simulation = Clusters.settled(new Simulation(
+                settings,
+                settings.election(),
+                process -> {
+                    ((SimulatedHost) process).setOptions(LongRun.OPTIONS);
+                    return SimulatedApplication.NONE;
+                },
+                Simulation.NodeTuning.NONE));
+        leader = Clusters.leader(simulation).pid();
+        followers = Clusters.others(simulation, simulation.node(leader)).stream().map(SimulatedNode::pid).toList();
+    }
+
+    void run() {
+        Leadership leadership = simulation.node(leader).node().leadership();
+        LongRun run = LongRun.fenced(leadership);
+        pass(0.05, 2);
+        for (int faults = 0; faults < 2; faults++) {
+            String fault = inject();
+            pass(3, 4);
+            assertThat(run.isIntact() && leadership.isLeader())
+                    .as(() -> "the run continues after " + fault + simulation.describe())
+                    .isTrue();
+        }
+        run.end();
+        simulation.run(timeouts(8));
+        assertThat(simulation.allMembersVote()).as(simulation::describe).isTrue();
+        perform(ActionKind.CRASH, Clusters.leader(simulation).pid());
+        Clusters.runUntilLeader(simulation, 1.5);
+        simulation.checkNodes();
+    }
+
+    private String inject() {
+        long follower = followers.get(random.nextInt(followers.size()));
+        switch (random.nextInt(diskReplaced ? 5 : 6)) {
+            case 0 -> {
+                perform(ActionKind.PAUSE, leader);
+                pass(0.2, 6.5);
+                perform(ActionKind.RESUME, leader);
+                return "a pause";
+            }
+            case 1 -> {
+                perform(ActionKind.ISOLATE, leader);
+                Clusters.put(simulation, 1);
+                pass(0.2, 5.5);
+                perform(ActionKind.HEAL);
+                return "the leader's isolation";
+            }
+            case 2 -> {
+                boolean outgoing = random.nextBoolean();
+                followers.forEach(pid -> perform(ActionKind.CUT, outgoing ? leader : pid, outgoing ? pid : leader));
+                Clusters.put(simulation, 1);
+                pass(0.2, 5.5);
+                perform(ActionKind.HEAL);
+                return "one-way links";
+            }
+            case 3 -> {
+                followers.forEach(pid -> perform(ActionKind.ISOLATE, pid));
+                Clusters.put(simulation, 1);
+                pass(0.2, 24);
+                for (long pid : followers) {
+                    followers.stream().filter(other -> other > pid).forEach(other -> perform(ActionKind.MEND_BOTH, pid, other));
+                }
+                pass(0, 3);
+                perform(ActionKind.HEAL);
+                return "an outage";
+            }
+            case 4 -> {
+                perform(ActionKind.POWER_CUT, follower);
+                Clusters.put(simulation, 1);
+                pass(0.2, 12);
+                perform(ActionKind.START, follower);
+                return "a follower's restart";
+            }
+            default -> {
+                diskReplaced = true;
+                perform(ActionKind.REPLACE_DISK, follower);
+                pass(0.2, 8);
+                return "a replaced disk";
+            }
+        }
+    }
+
+    private void pass(double leastTimeouts, double mostTimeouts) {
+        simulation.run(timeouts(random.nextDouble(leastTimeouts, mostTimeouts)));
+    }
+
+    private void perform(ActionKind kind, long... arguments) {
+        Clusters.perform(simulation, kind, arguments);
+    }
+}
