@@ -37,7 +37,8 @@ function lease({ node, leaseMillis }, isStale) {
     return 'not held here';
   }
   const remaining = isStale ? 0 : millis(node.leaseRemaining);
-  return [`${span(remaining)} of ${span(leaseMillis)} left`, h('span.meter', h('span', { style: { width: `${Math.min(100, 100 * remaining / leaseMillis)}%` } }))];
+  const text = remaining > leaseMillis ? `${span(remaining)} left, extended for long work` : `${span(remaining)} of ${span(leaseMillis)} left`;
+  return [text, h('span.meter', h('span', { style: { width: `${Math.min(100, 100 * remaining / leaseMillis)}%` } }))];
 }
 
 function thisNode(state, context) {

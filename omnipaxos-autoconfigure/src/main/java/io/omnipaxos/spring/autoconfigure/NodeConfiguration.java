@@ -77,12 +77,11 @@ class NodeConfiguration {
             NodeSettings omniPaxosNodeSettings,
             OmniPaxosConnectionDetails omniPaxosConnectionDetails,
             ApplicationContext context) {
-        StorageFactory factory = PropertiesStorage.factory(
+        return PropertiesStorage.factory(
                 omniPaxosDerivedSettings,
                 omniPaxosNodeSettings,
                 omniPaxosConnectionDetails,
                 new DefaultCluster(context));
-        return (BuiltInStorageFactory) factory::open;
     }
 
     @Bean
@@ -125,10 +124,13 @@ class NodeConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             NodeLifespan omniPaxosNodeLifespan,
             NodeDirectory omniPaxosNodeDirectory,
+            BeanFactory beanFactory,
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities) {
+        // An application's own storage may pass to another process after one ordinary lease.
+        boolean builtInStorage = beanFactory.containsBean("omniPaxosStorageFactory");
         NodeOptions options = new NodeOptions(
-                omniPaxosStorageFactory instanceof BuiltInStorageFactory
+                builtInStorage
                         ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
                         : Duration.ZERO);
         Supplier<NodeFactory.Maker> makers = () -> {

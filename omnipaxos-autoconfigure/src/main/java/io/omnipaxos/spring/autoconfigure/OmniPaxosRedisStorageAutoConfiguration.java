@@ -46,6 +46,6 @@ public final class OmniPaxosRedisStorageAutoConfiguration {
                 redis.commandTimeout(),
                 redis.ownerTimeout(),
                 redis.acceptDataLoss());
-        return (BuiltInStorageFactory) () -> io.omnipaxos.spring.redis.RedisStorage.open(connections, settings);
+        return () -> io.omnipaxos.spring.redis.RedisStorage.open(connections, settings);
     }
 }

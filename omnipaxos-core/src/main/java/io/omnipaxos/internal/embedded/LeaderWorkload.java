@@ -7,6 +7,7 @@ import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.internal.runtime.NodeContext;
 import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.internal.tenure.IdleWait;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.node.Elections;
 import io.omnipaxos.node.NodeEvent;
@@ -76,6 +77,9 @@ final class LeaderWorkload implements Workload {
             reported = false;
         }
         stoppingUntilNanos.values().removeIf(until -> until < nowNanos);
+        if (node.settings().interruptsOnLoss()) {
+            leadership.local().awaitedWork().forEach(AdmittedWork::dependOnToken);
+        }
         boolean before = needsExtendedLease;
         needsExtendedLease = extendedLeaseNanos > 0
                 && leadership.local().awaitedWork().anyMatch(work -> work.needsExtendedLease(token, nowNanos));
