@@ -119,6 +119,13 @@ class DeferredReadmissionTest {
     }
 
     @Test
+    void shutdownOfAnotherVoterDuringTheDrainKeepsTheQuorum() {
+        overlapUntilTheDrain();
+
+        shutdownOfAnotherVoterKeepsTheQuorum(false);
+    }
+
+    @Test
     void nodeThatHasGoneAgainCausesNoChange() {
         cluster.perform(ActionKind.CRASH, replaced.pid());
         simulation.run(timeouts(8));

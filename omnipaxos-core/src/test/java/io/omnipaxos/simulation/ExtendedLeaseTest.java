@@ -49,6 +49,31 @@ class ExtendedLeaseTest {
     }
 
     @Test
+    void line13_lateResponseToAnOrdinaryHeartbeatExtendsNothing() {
+        followers.forEach(pid -> cluster.perform(ActionKind.SLOW_LINK, pid, leader.pid(), 120_000));
+        simulation.run(timeouts(4));
+        followers.forEach(pid -> cluster.perform(ActionKind.CUT, leader.pid(), pid));
+
+        fencedRun();
+        simulation.run(timeouts(1));
+
+        assertThat(leadership.leaseRemaining()).isEmpty();
+    }
+
+    @Test
+    void line13_leaderPromisesNoOtherBallotDuringItsExtendedLease() {
+        LongRun run = fencedRun();
+        long candidate = followers.get(0);
+        cluster.perform(ActionKind.CUT, leader.pid(), candidate);
+        simulation.run(timeouts(10));
+
+        cluster.perform(ActionKind.CUT, followers.get(1), leader.pid());
+        simulation.run(timeouts(6));
+
+        assertThat(run.isIntact()).isTrue();
+    }
+
+    @Test
     void leaderThatIsCutOffUnderAnExtendedLeaseEndsNoSession() {
         List<Map<String, Long>> names = namesOfFollowers();
         LongRun run = fencedRun();
@@ -168,6 +193,24 @@ class ExtendedLeaseTest {
         reconnectFollowersAfterAnOutage();
 
         assertThat(Clusters.runUntilLeader(simulation, 10)).isNotSameAs(leader);
+    }
+
+    @Test
+    void line14_leaderWithAnOrdinaryLeaseGetsNoGrace() {
+        reconnectFollowersAfterAnOutage();
+
+        assertThat(Clusters.runUntilLeader(simulation, 4)).isNotSameAs(leader);
+    }
+
+    @Test
+    void line14_secondOutageDoesNotRepeatTheGrace() {
+        fencedRun();
+        reconnectFollowersAfterAnOutage();
+        simulation.run(timeouts(3));
+
+        reconnectFollowersAfterAnOutage();
+
+        assertThat(Clusters.runUntilLeader(simulation, 4)).isNotSameAs(leader);
     }
 
     private void reconnectFollowersAfterAnOutage() {
