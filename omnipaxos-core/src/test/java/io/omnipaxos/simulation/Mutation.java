@@ -458,7 +458,13 @@ enum Mutation {
             "readRequested &&"),
     DATABASE_UNCONFIRMED_ROWS_REPORTED_AS_LOST(
             "database/DatabaseReplica", "if (log.hasUnconfirmedRows()) {", "if (false) {"),
-    DATABASE_FORMER_PRIMARY_REPORTED_AS_A_LOSS("database/DatabaseReplica", "!isLostOnThePrimary(log)", "false");
+    DATABASE_FORMER_PRIMARY_REPORTED_AS_A_LOSS("database/DatabaseReplica", "!isLostOnThePrimary(log)", "false"),
+    LONG_WORK_LATER_ORDINARY_GRANT_COUNTS("replica/LeaseExtension", " && answer.round() <= lastRound", ""),
+    LONG_WORK_EXTENSION_NEVER_ENDS(
+            "replica/OwnLeadership",
+            "return parts.workload().needsExtendedLease()",
+            "return current.extension().isRequested() || parts.workload().needsExtendedLease()"),
+    LONG_WORK_GRACE_QUORUM_OMITS_SELF("replica/OutageGrace", "others + 1 >=", "others >=");
 
     private final String[] edits;
 
