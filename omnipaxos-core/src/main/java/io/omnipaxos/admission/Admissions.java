@@ -325,6 +325,11 @@ public final class Admissions {
         }
 
         @Override
+        public boolean dependsOnToken() {
+            return dependsOnToken;
+        }
+
+        @Override
         public void setLongAfter(Duration age) {
             longAfterNanos = age.toNanos();
         }

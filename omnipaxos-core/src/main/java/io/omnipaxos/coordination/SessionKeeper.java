@@ -2,6 +2,7 @@ package io.omnipaxos.coordination;
 
 import io.omnipaxos.apply.Session;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.service.ExtendedLeaseAware;
 import io.omnipaxos.service.session.SessionCommand;
 import io.omnipaxos.service.session.SessionTable;
 import java.time.Duration;
@@ -147,6 +148,7 @@ final class SessionKeeper {
             if (attachment.log.isLost(session)) {
                 end("the log no longer has its session");
             } else if (lease == null
+                    || (attachment.log instanceof ExtendedLeaseAware log && log.followsExtendedLease())
                     || attachment.host.nanos() - lease.sentAt().nanos() >= durationNanos / RENEWALS_PER_DURATION) {
                 suspendIfLapsed();
                 renew(session);

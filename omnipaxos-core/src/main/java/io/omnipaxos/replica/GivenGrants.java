@@ -69,6 +69,7 @@ final class GivenGrants {
 
     /** A process that has ended is not back in a moment, as one is that paused. Its grant counts all the same. */
     void gone(long pid) {
+        outageGrace.gone(pid);
         if (able.pid() == pid) {
             ableUntilNanos -= doubtNanos;
             doubtNanos = 0;

@@ -17,7 +17,7 @@ final class LeaderTracker {
     private long fencingToken;
     private ClockReading heardAt;
 
-    /** Until when the known leader cannot be replaced, because of an extended lease. Commands wait for it that long. */
+    /** Until when the known leader may stay, because of an extended lease. Commands wait for it that long. */
     private long extendedUntilNanos = Long.MIN_VALUE;
 
     /** When the last leader was lost, and how long after the last sign of it; null while there is one, and before the first. */
@@ -49,8 +49,9 @@ final class LeaderTracker {
             fencingToken = heartbeat.fencingToken();
             Ballot ballot = heartbeat.ballot();
             become(ballot, () -> "node " + ballot.pid() + " leads with token " + heartbeat.fencingToken());
-            if (heartbeat.happy() && parts.isExtended(heartbeat)) {
-                extendedUntilNanos = parts.nowNanos() + heartbeat.leaseNanos();
+            if (heartbeat.happy()) {
+                extendedUntilNanos =
+                        Math.max(extendedUntilNanos, parts.nowNanos() + OutageGrace.nanosAfter(heartbeat, parts));
             }
         }
     }

@@ -6,31 +6,50 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Delays a follower's candidacy after an outage in which its leader's lease was extended. Links seldom return at the same moment, so
- * the leader gets one more such lease to reconnect, as the holder of a name gets the rest of its session. Only Ballot Leader Election
- * lets a follower observe a quorum.
+ * Delays a follower's candidacy while a leader with an extended lease may still return: beyond the grant, unless its process has ended,
+ * and once more after an outage, because links seldom return at the same moment. The holder of a name has as long. Only Ballot Leader
+ * Election lets a follower observe an outage.
  */
 final class OutageGrace {
 
     /** In election timeouts. Each peer replies once per timeout. */
     private static final int SILENCE = 2;
 
+    /** The grace in extended leases: a session and an election, which a name on a paused leader survives. */
+    private static final double LEASES = 1.44;
+
     private final Parts parts;
     private final Map<Long, Long> repliedAtTick = new TreeMap<>();
     private Ballot leader = Ballot.NONE;
     private long graceNanos;
-    private long untilNanos = Long.MIN_VALUE;
+    private long afterHeartbeatUntilNanos = Long.MIN_VALUE;
+    private long afterOutageUntilNanos = Long.MIN_VALUE;
 
     OutageGrace(Parts parts) {
         this.parts = parts;
+    }
+
+    /** Returns 0 unless the lease is extended. That of a leader with a longer timeout than this node's looks the same. */
+    static long nanosAfter(LeaderHeartbeat heartbeat, Parts parts) {
+        boolean extended = parts.workload().extendedLeaseNanos() > 0
+                && heartbeat.leaseNanos() > parts.settings().lease().durationNanos();
+        return extended ? (long) (LEASES * heartbeat.leaseNanos()) : 0;
     }
 
     /** A heartbeat of the promised ballot has arrived. */
     void heartbeat(LeaderHeartbeat heartbeat) {
         if (heartbeat.happy()) {
             leader = heartbeat.ballot();
-            graceNanos = parts.isExtended(heartbeat) ? heartbeat.leaseNanos() : 0;
-            untilNanos = Long.MIN_VALUE;
+            graceNanos = nanosAfter(heartbeat, parts);
+            afterHeartbeatUntilNanos = parts.nowNanos() + graceNanos;
+            afterOutageUntilNanos = Long.MIN_VALUE;
+        }
+    }
+
+    /** Nothing listens at a peer's address. */
+    void gone(long pid) {
+        if (pid == leader.pid()) {
+            afterHeartbeatUntilNanos = Long.MIN_VALUE;
         }
     }
 
@@ -39,14 +58,14 @@ final class OutageGrace {
         boolean cutOff = graceNanos > 0 && !hearsQuorum();
         repliedAtTick.put(from, parts.ticks());
         if (cutOff && hearsQuorum()) {
-            untilNanos = parts.nowNanos() + graceNanos;
+            afterOutageUntilNanos = parts.nowNanos() + graceNanos;
             // Only once, so that flapping links cannot prevent an election.
             graceNanos = 0;
         }
     }
 
     boolean isRunning() {
-        return parts.nowNanos() < untilNanos
+        return parts.nowNanos() < Math.max(afterHeartbeatUntilNanos, afterOutageUntilNanos)
                 && leader.equals(parts.paxos().promised())
                 && !parts.gate().isReleased(leader);
     }

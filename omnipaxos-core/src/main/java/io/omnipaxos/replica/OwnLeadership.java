@@ -474,7 +474,7 @@ final class OwnLeadership {
                 parts.log().acceptedIndex(),
                 parts.log().decidedIndex(),
                 current.leadsAt(parts.now()) ? current.fencingToken() : 0,
-                current.isEnding() && current.isGranted());
+                current.isEnding() && (current.isGranted() || current.isClosing()));
         receivers.forEach(pid -> parts.send(pid, heartbeat));
     }
 

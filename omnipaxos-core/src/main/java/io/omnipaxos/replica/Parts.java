@@ -6,7 +6,6 @@ import io.omnipaxos.effect.EffectsBuilder;
 import io.omnipaxos.election.Election;
 import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.lease.PromiseGate;
-import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.replication.ReplicaLog;
 import io.omnipaxos.replication.SequencePaxos;
@@ -78,12 +77,6 @@ final class Parts {
 
     Workload workload() {
         return workload;
-    }
-
-    /** Whether a leader asks for an extended lease. One that merely has a longer timeout than this node can look the same. */
-    boolean isExtended(LeaderHeartbeat heartbeat) {
-        return workload.extendedLeaseNanos() > 0
-                && heartbeat.leaseNanos() > settings.lease().durationNanos();
     }
 
     List<Long> peers() {

@@ -153,7 +153,7 @@ final class Reconfiguration {
                 giveUp("leadership was lost before the change was decided; the next leader determines whether it"
                         + " takes effect: check the configuration then");
             }
-        } else if (!own.leads()) {
+        } else if (!(asked ? own.leads() : own.isGranted())) {
             giveUp("leadership was lost before the change was decided upon; nothing was changed");
         } else if (!ending && own.isEnding()) {
             // Without this node, the others may need the vote that is being admitted.

@@ -27,6 +27,7 @@ class DeferredReadmissionTest {
     @BeforeEach
     void replaceADisk() {
         cluster.waitsForLeader = true;
+        cluster.options = LongRun.OPTIONS;
         cluster.start();
         leader = Clusters.leader(simulation);
         leadership = leader.node().leadership();
@@ -75,11 +76,47 @@ class DeferredReadmissionTest {
         overlapUntilTheDrain();
 
         cluster.perform(ActionKind.PAUSE, leader.pid());
-        simulation.run(timeouts(2));
+        simulation.run(timeouts(8));
         cluster.perform(ActionKind.RESUME, leader.pid());
         simulation.run(timeouts(30));
 
         assertThat(Clusters.leader(simulation).node().leadership().isLeader()).isTrue();
+    }
+
+    @Test
+    void pauseOfTheOtherVoterDuringTheDrainInterruptsNoRun() {
+        overlapUntilTheDrain();
+
+        pause(other, timeouts(2));
+        simulation.run(timeouts(30));
+
+        assertThat(run.isIntact()).isTrue();
+    }
+
+    @Test
+    void operatorEndsTheDrainAfterABriefLapse() {
+        overlapUntilTheDrain();
+        pause(leader, leadership.leaseRemaining().orElseThrow().plusMillis(10));
+        simulation.run(timeouts(4));
+
+        cluster.perform(ActionKind.RECONFIGURE, 2, 2, 1, 2, 3);
+        simulation.run(timeouts(24));
+
+        assertThat(isReadmitted()).isTrue();
+    }
+
+    @Test
+    void lapsesDoNotRestartTheWait() {
+        for (int generation = 0; generation < 3; generation++) {
+            pause(other, timeouts(3));
+            simulation.run(timeouts(8));
+            LongRun former = run;
+            run = new LongRun(leadership);
+            former.end();
+            simulation.run(timeouts(1));
+        }
+
+        assertThat(leadership.isLeader()).isFalse();
     }
 
     @Test
@@ -147,6 +184,12 @@ class DeferredReadmissionTest {
         }
         assertThat(leadership.isLeader()).isFalse();
         return runs;
+    }
+
+    private void pause(SimulatedNode node, Duration time) {
+        cluster.perform(ActionKind.PAUSE, node.pid());
+        simulation.run(time);
+        cluster.perform(ActionKind.RESUME, node.pid());
     }
 
     private boolean isReadmitted() {

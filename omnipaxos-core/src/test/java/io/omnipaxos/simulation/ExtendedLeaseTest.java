@@ -36,7 +36,7 @@ class ExtendedLeaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {600, 2000, 3300})
+    @ValueSource(longs = {600, 2000, 2350})
     void line13_fencedRunNoticesNoPause(long millis) {
         LongRun run = fencedRun();
 
@@ -68,7 +68,7 @@ class ExtendedLeaseTest {
         simulation.run(timeouts(10));
 
         cluster.perform(ActionKind.CUT, followers.get(1), leader.pid());
-        simulation.run(timeouts(6));
+        simulation.run(timeouts(4.5));
 
         assertThat(run.isIntact()).isTrue();
     }
@@ -102,10 +102,35 @@ class ExtendedLeaseTest {
     }
 
     @Test
-    void failoverDuringAFencedRunTakesAsLongAsThatOfAName() {
+    void crashDuringAFencedRunCostsTheExtendedLease() {
         fencedRun();
 
-        assertThat(failover()).isBetween(timeouts(6.7), timeouts(7.6));
+        assertThat(failover()).isBetween(timeouts(4.7), timeouts(5.3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {150, 275, 400, 525, 650})
+    void crashDuringAFencedRunSuspendsNoNameOfAnotherNode(long afterMillis) {
+        fencedRun();
+        simulation.run(Duration.ofMillis(afterMillis));
+
+        cluster.perform(ActionKind.CRASH, leader.pid());
+        simulation.run(timeouts(8));
+
+        assertThat(cluster.events).noneMatch(event -> event.endsWith("revoked"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3000, 3450, 3900})
+    void line14_tokenSurvivesThePausesThatANameSurvives(long millis) {
+        LongRun run = fencedRun();
+
+        cluster.perform(ActionKind.PAUSE, leader.pid());
+        simulation.run(Duration.ofMillis(millis));
+        cluster.perform(ActionKind.RESUME, leader.pid());
+        simulation.run(timeouts(4));
+
+        assertThat(run.isIntact()).isEqualTo(millis < 3500);
     }
 
     @Test
@@ -146,7 +171,7 @@ class ExtendedLeaseTest {
 
         simulation.run(timeouts(2.5));
 
-        assertThat(leadership.leaseRemaining().orElseThrow()).isGreaterThan(timeouts(6));
+        assertThat(leadership.leaseRemaining().orElseThrow()).isGreaterThan(timeouts(4));
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.time.Duration;
 final class LongRun {
 
     /** The starter's defaults. */
-    static final NodeOptions OPTIONS = new NodeOptions(Clusters.timeouts(7));
+    static final NodeOptions OPTIONS = new NodeOptions(Clusters.timeouts(5));
 
     final Admission admission;
     private final Leadership leadership;

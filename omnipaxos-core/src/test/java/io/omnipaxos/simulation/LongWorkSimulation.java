@@ -24,9 +24,10 @@ public final class LongWorkSimulation {
     private LongWorkSimulation(long seed) {
         random = new SplittableRandom(~seed);
         scenario = Scenario.random(seed);
-        end = Duration.ofMillis(scenario.plan().stream().mapToLong(Action::atMillis).max().orElse(0));
+        end = Duration.ofMillis(
+                scenario.plan().stream().mapToLong(Action::atMillis).max().orElse(0));
         // Most of the drawn faults outlast only the shorter extensions.
-        options = new NodeOptions(timeouts(random.nextInt(2, 8)));
+        options = new NodeOptions(timeouts(random.nextInt(2, 6)));
     }
 
     /** Runs seeds, fails at the first one with a violation, and returns how many runs began in the random scenarios. */
@@ -41,7 +42,7 @@ public final class LongWorkSimulation {
     private long run() {
         Simulation simulation = new Simulation(
                 scenario.settings(), scenario.settings().election(), this::application, Simulation.NodeTuning.NONE);
-        // Doubles the bound of 14 timeouts: an extended lease and the grace after an outage take seven each.
+        // Doubles the bound of 14 timeouts: a leader gets a grace of seven, and another after an outage.
         simulation.allowFor(timeouts(2));
         scenario.runUnattended(simulation);
         return runs;

@@ -18,17 +18,14 @@ final class OrdinaryDay {
 
     OrdinaryDay(long seed) {
         random = new SplittableRandom(seed);
-        SimulationSettings settings = SimulationSettings.of(seed, random.nextInt(4) == 0 ? 5 : 3).withDrain(timeouts(2));
-        simulation = Clusters.settled(new Simulation(
-                settings,
-                settings.election(),
-                process -> {
-                    ((SimulatedHost) process).setOptions(LongRun.OPTIONS);
-                    return SimulatedApplication.NONE;
-                },
-                Simulation.NodeTuning.NONE));
+        CoordinatedCluster cluster = new CoordinatedCluster(seed, random.nextInt(4) == 0 ? 5 : 3, 0);
+        cluster.options = LongRun.OPTIONS;
+        cluster.waitsForLeader = true;
+        simulation = Clusters.settled(cluster.simulation);
         leader = Clusters.leader(simulation).pid();
-        followers = Clusters.others(simulation, simulation.node(leader)).stream().map(SimulatedNode::pid).toList();
+        followers = Clusters.others(simulation, simulation.node(leader)).stream()
+                .map(SimulatedNode::pid)
+                .toList();
     }
 
     void run() {
@@ -42,12 +39,56 @@ final class OrdinaryDay {
                     .as(() -> "the run continues after " + fault + simulation.describe())
                     .isTrue();
         }
+        if (diskReplaced) {
+            awaitReadmission(leadership, run);
+        }
         run.end();
         simulation.run(timeouts(8));
         assertThat(simulation.allMembersVote()).as(simulation::describe).isTrue();
         perform(ActionKind.CRASH, Clusters.leader(simulation).pid());
         Clusters.runUntilLeader(simulation, 1.5);
         simulation.checkNodes();
+    }
+
+    /** Ends the wait in one of the ways that need no idle moment. The drain timeout is 20 election timeouts. */
+    private void awaitReadmission(Leadership leadership, LongRun first) {
+        simulation.runUntil(() -> simulation.node(leader).node().clusterStatus().advice() != null, timeouts(10));
+        LongRun run = first;
+        boolean overlaps = random.nextBoolean();
+        for (int generation = 0; overlaps && generation < 3; generation++) {
+            LongRun former = run;
+            run = new LongRun(leadership);
+            former.end();
+            pass(0.2, 2);
+        }
+        assertThat(leadership.isLeader()).as("new work is admitted").isNotEqualTo(overlaps);
+        if (overlaps && random.nextBoolean()) {
+            simulation.runWhile(run::isIntact, timeouts(22));
+        } else if (followers.size() == 2 && random.nextBoolean()) {
+            perform(ActionKind.RECONFIGURE, 2, 2, 1, 2, 3);
+            simulation.run(timeouts(23));
+            assertThat(simulation.allMembersVote())
+                    .as("the operator ends the wait")
+                    .isTrue();
+        } else if (followers.size() == 2) {
+            stopAVoter();
+        }
+        run.end();
+    }
+
+    private void stopAVoter() {
+        List<SimulatedNode> voters = simulation.nodes().stream()
+                .filter(node -> node.node().status().withoutVote() == null)
+                .toList();
+        long stopped = voters.get(random.nextInt(voters.size())).pid();
+        long syncMicros = random.nextLong(1000, 30_000);
+        simulation.nodes().forEach(node -> perform(ActionKind.SLOW_DISK, node.pid(), syncMicros));
+        perform(ActionKind.SHUT_DOWN, stopped);
+        simulation.run(timeouts(30));
+        assertThat(simulation.leaders())
+                .as(() -> "leader after the shutdown of " + stopped + simulation.describe())
+                .hasSize(1);
+        simulation.recover();
     }
 
     private String inject() {
@@ -79,7 +120,9 @@ final class OrdinaryDay {
                 Clusters.put(simulation, 1);
                 pass(0.2, 24);
                 for (long pid : followers) {
-                    followers.stream().filter(other -> other > pid).forEach(other -> perform(ActionKind.MEND_BOTH, pid, other));
+                    followers.stream()
+                            .filter(other -> other > pid)
+                            .forEach(other -> perform(ActionKind.MEND_BOTH, pid, other));
                 }
                 pass(0, 3);
                 perform(ActionKind.HEAL);

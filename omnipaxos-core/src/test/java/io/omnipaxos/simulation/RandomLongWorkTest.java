@@ -15,6 +15,7 @@ class RandomLongWorkTest {
     void longWorkBreaksNoInvariantAndSurvivesAnOrdinaryDay() {
         int threads = Runtime.getRuntime().availableProcessors();
 
-        assertThat(LongWorkSimulation.run(Share.from(0), Share.of(500), threads)).isPositive();
+        assertThat(LongWorkSimulation.run(Share.from(0), Share.of(500), threads))
+                .isPositive();
     }
 }

@@ -90,7 +90,9 @@ public final class Fencing {
         if (!applies(method, method.asLeader()) || settings == null) {
             return invocation.proceed();
         }
-        AdmittedWork.currentDependsOnToken();
+        if (name.isEmpty()) {
+            AdmittedWork.currentDependsOnToken();
+        }
         return FencedCall.proceed(invocation::proceed, method, grant(settings, name, leadership, token, run));
     }
 

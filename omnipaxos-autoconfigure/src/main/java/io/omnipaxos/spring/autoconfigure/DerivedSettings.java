@@ -106,8 +106,8 @@ final class DerivedSettings {
     }
 
     /**
-     * Returns the lease for long work, or zero if the application has chosen its lease. A name survives a pause of the leader for as
-     * long: an election and a session. The log stands still for this time after a crash, so longer sessions do not count.
+     * Returns the lease for long work, or zero if the application has chosen its lease. It is one election timeout shorter than a
+     * session, so that other nodes' sessions outlast the failover. The log stands still meanwhile, so longer sessions do not count.
      */
     static Duration extendedLease(OmniPaxosProperties properties, NodeSettings node) {
         Duration timeout = node.electionTimeout();
@@ -116,7 +116,8 @@ final class DerivedSettings {
         }
         Duration longest = timeout.multipliedBy(SESSION_TIMEOUTS);
         Duration session = properties.session().duration();
-        return timeout.plus(session == null || session.compareTo(longest) > 0 ? longest : session);
+        Duration extended = (session == null || session.compareTo(longest) > 0 ? longest : session).minus(timeout);
+        return extended.compareTo(timeout) > 0 ? extended : Duration.ZERO;
     }
 
     /** Five times in a lease, but no faster than the clock ticks. */

@@ -30,7 +30,8 @@ class ExtendedLeaseTests {
     private static final Duration ORDINARY_LEASE = Duration.ofMillis(500);
     private static final String EVERY_SECOND = "* * * * * *";
 
-    private final DataSource database = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    private final DataSource database =
+            new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(OmniPaxosAutoConfiguration.class))
@@ -39,7 +40,7 @@ class ExtendedLeaseTests {
             .withUserConfiguration(Work.class);
 
     @ParameterizedTest
-    @ValueSource(classes = {Fenced.class, Frequent.class})
+    @ValueSource(classes = {Fenced.class, Frequent.class, UsesItsTokenLast.class})
     void aRunThatAFailoverWouldAbortOrRepeatExtendsTheLease(Class<?> job) {
         duringARun(application.withBean(job), ExtendedLeaseTests::awaitExtension);
     }
@@ -57,12 +58,16 @@ class ExtendedLeaseTests {
 
     @Test
     void aConfiguredLeaseIsNeverExceeded() {
-        duringARun(application.withBean(Fenced.class).withPropertyValues("omnipaxos.lease.duration=500ms"), ExtendedLeaseTests::assertNoExtension);
+        duringARun(
+                application.withBean(Fenced.class).withPropertyValues("omnipaxos.lease.duration=500ms"),
+                ExtendedLeaseTests::assertNoExtension);
     }
 
     @Test
     void aCustomStorageMayRelyOnTheOrdinaryLease() {
-        duringARun(application.withBean(Fenced.class).withBean(StorageFactory.class, () -> MemoryStorage::new), ExtendedLeaseTests::assertNoExtension);
+        duringARun(
+                application.withBean(Fenced.class).withBean(StorageFactory.class, () -> MemoryStorage::new),
+                ExtendedLeaseTests::assertNoExtension);
     }
 
     private static void duringARun(ApplicationContextRunner application, Consumer<Leadership> check) {
@@ -78,7 +83,8 @@ class ExtendedLeaseTests {
     }
 
     private static void awaitExtension(Leadership leadership) {
-        await().untilAsserted(() -> assertThat(remaining(leadership)).isBetween(Duration.ofSeconds(3), Duration.ofMillis(3500)));
+        await().untilAsserted(() ->
+                assertThat(remaining(leadership)).isBetween(Duration.ofSeconds(2), Duration.ofMillis(2500)));
     }
 
     /** Observes three renewals. */
@@ -127,6 +133,26 @@ class ExtendedLeaseTests {
         @Scheduled(cron = EVERY_SECOND)
         public void run() {
             work.run();
+        }
+    }
+
+    static class UsesItsTokenLast {
+
+        @Autowired
+        Work work;
+
+        @Autowired
+        Leadership leadership;
+
+        private volatile long token;
+
+        @LeaderOnly
+        @Scheduled(cron = EVERY_SECOND)
+        public void run() {
+            if (token != 0) {
+                work.run();
+            }
+            token = leadership.fencingToken();
         }
     }
 

@@ -23,7 +23,8 @@ final class LeaderDrainWait {
 
     LeaderDrainWait(NodeSettings settings, Executor answers) {
         this.noticeNanos = noticeNanos(settings);
-        this.limitNanos = limitNanos(settings);
+        // The drain may begin only when the leader learns of this shutdown.
+        this.limitNanos = limitNanos(settings) + noticeNanos;
         this.answers = answers;
     }
 

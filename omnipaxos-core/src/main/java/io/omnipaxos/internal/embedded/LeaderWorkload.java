@@ -26,6 +26,9 @@ final class LeaderWorkload implements Workload {
     /** Work that lasts longer is taken to be endless. */
     private static final Duration MAX_WAIT = Duration.ofHours(12);
 
+    /** A shorter lapse of the lease does not restart the wait. */
+    private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
+
     private static final String WAITING =
             "A membership change waits for the leader's running work, and the nodes that it admits have no vote until then."
                     + " Stop no other member meanwhile. To end the wait, and interrupt the work after the drain timeout, use the"
@@ -66,6 +69,7 @@ final class LeaderWorkload implements Workload {
     }
 
     void granted(long fencingToken) {
+        wait = token == fencingToken ? wait : null;
         token = fencingToken;
         needsExtendedLease = false;
     }
@@ -73,16 +77,21 @@ final class LeaderWorkload implements Workload {
     /** Looks at the running work, which is too expensive for each step. Returns whether it has begun to need an extended lease. */
     boolean refresh(long nowNanos) {
         if (nowNanos - askedAtNanos > timeoutNanos && !leadership.local().isHandingOver()) {
-            wait = null;
+            wait = nowNanos - askedAtNanos > FORGET_AFTER.toNanos() ? null : wait;
             reported = false;
         }
         stoppingUntilNanos.values().removeIf(until -> until < nowNanos);
         if (node.settings().interruptsOnLoss()) {
             leadership.local().awaitedWork().forEach(AdmittedWork::dependOnToken);
         }
+        // A lease that lapses during a drain does not resume.
+        boolean draining = wait != null && leadership.local().isHandingOver();
         boolean before = needsExtendedLease;
         needsExtendedLease = extendedLeaseNanos > 0
-                && leadership.local().awaitedWork().anyMatch(work -> work.needsExtendedLease(token, nowNanos));
+                && leadership
+                        .local()
+                        .awaitedWork()
+                        .anyMatch(work -> draining || work.needsExtendedLease(token, nowNanos));
         return needsExtendedLease && !before;
     }
 

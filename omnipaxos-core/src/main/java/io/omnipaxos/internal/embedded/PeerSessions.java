@@ -9,12 +9,14 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.runtime.FeatureLevels;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.SessionExpiry;
+import io.omnipaxos.internal.service.ExtendedLeaseAware;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
 import io.omnipaxos.message.LearningMessage.Stopping;
+import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.Host;
@@ -61,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * or not the previous lease had run out, and the argument above covers the new lease. Leaders of earlier releases
  * confirm by the same rule; they only count an outage against the session, and so may close it sooner.
  */
-final class PeerSessions implements SessionLog {
+final class PeerSessions implements SessionLog, ExtendedLeaseAware {
 
     private final NodeRuntime runtime;
     private final NodeSettings settings;
@@ -143,6 +145,12 @@ final class PeerSessions implements SessionLog {
     @SuppressWarnings("deprecation")
     public boolean hasSlowDisk() {
         return disk.lags();
+    }
+
+    @Override
+    public boolean followsExtendedLease() {
+        LeaderHeartbeat latest = view.leaderHeartbeat();
+        return latest != null && latest.leaseNanos() > settings.leaseDuration().toNanos();
     }
 
     @Override

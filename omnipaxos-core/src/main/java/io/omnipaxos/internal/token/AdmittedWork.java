@@ -34,6 +34,8 @@ public interface AdmittedWork {
     /** See {@link #currentDependsOnToken}. Applies to the outermost work. */
     void dependOnToken();
 
+    boolean dependsOnToken();
+
     /** Sets the age from which this work counts as long. Defaults to one second. */
     void setLongAfter(Duration age);
 

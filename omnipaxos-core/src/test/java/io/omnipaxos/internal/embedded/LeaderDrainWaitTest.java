@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LeaderDrainWaitTest {
 
     @ParameterizedTest
-    @CsvSource({"false,349,false", "false,350,true", "true,9999,false", "true,10000,true"})
+    @CsvSource({"false,349,false", "false,350,true", "true,10349,false", "true,10350,true"})
     void waitsForAHeartbeatAndThenForTheDrainWithinItsTimeout(boolean draining, long millis, boolean done) {
         NodeSettings settings = NodeSettings.defaults("test", 1, ClusterConfiguration.majority(1, List.of(1L, 2L, 3L)));
         LeaderDrainWait wait = new LeaderDrainWait(settings, Runnable::run);

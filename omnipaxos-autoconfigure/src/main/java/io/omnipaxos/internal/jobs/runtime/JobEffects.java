@@ -43,6 +43,8 @@ final class JobEffects {
     /** From the latest admission, because a draining leadership grants none. */
     private volatile @Nullable AdmittedWork work;
 
+    private volatile @Nullable AdmittedWork previousRun;
+
     JobEffects(Job job) {
         this.job = job;
         this.ticker = job.ticker();
@@ -227,8 +229,10 @@ final class JobEffects {
                         .filter(run -> ref.claim().startedAt() - run.claim().startedAt() < RECENTLY.toMillis())
                         .anyMatch(run -> run.durationMillis() >= 0 && run.durationMillis() < SHORT_RUN.toMillis());
         admitted.setLongAfter(usuallyShort ? SHORT_RUN : Duration.ZERO);
-        if (!ref.isRecorded()) {
-            // The next leader could not know that it has to wait for this run.
+        AdmittedWork previous = previousRun;
+        previousRun = admitted;
+        // The next leader cannot wait for a run without a record. Another run may use its token only at its end.
+        if (!ref.isRecorded() || (previous != null && previous.dependsOnToken())) {
             admitted.dependOnToken();
         }
     }

@@ -30,7 +30,8 @@ class SilentLeaderTests {
                 await().until(() -> cluster.leader().orElse(first) != first);
                 ScheduledJobs successor = cluster.bean(cluster.awaitLeader(), ScheduledJobs.class);
 
-                await().until(() -> RUNS.get() > 1 || successor.find("mail").orElseThrow().waitingFor() != null);
+                await().until(() ->
+                        RUNS.get() > 1 || successor.find("mail").orElseThrow().waitingFor() != null);
                 assertThat(RUNS).hasValue(1);
                 await("the next run, once the node counts as silent").until(() -> RUNS.get() == 2);
             } finally {
