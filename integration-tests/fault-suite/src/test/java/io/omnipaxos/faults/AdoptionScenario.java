@@ -52,31 +52,21 @@ final class AdoptionScenario {
     }
 
     static Tally record(Settings settings, String name, Release update) throws IOException {
-        Path directory = Files.createTempDirectory(Files.createDirectories(settings.directory()), name + "-");
-        Path events = Files.createDirectory(directory.resolve("history"));
-        System.out.println("Running with " + settings + " in " + directory);
-        try (Cluster cluster = new Cluster(settings.target(), null, settings.nodes(), Release.current(), directory)) {
-            Recorder recorder = new Recorder(events, "suite");
-            FaultSuite.configure(settings, cluster, recorder);
-            cluster.open(events);
-            Execution.createTable(cluster.database().jdbc());
-            Random random = new Random(settings.seed());
-            Run run = new Run(cluster, Release.absent(), random, recorder, new HistoryReader(events), null);
+        return Scenario.onNewCluster(settings, name, run -> {
+            Execution.createTable(run.cluster().database().jdbc());
             Tally tally = new AdoptionScenario(run).rollOutTwice(update);
             Files.write(
-                    directory.resolve("executions"),
+                    run.cluster().directory().resolve("executions"),
                     tally.executions().stream().map(Execution::toString).toList());
             return tally;
-        } catch (SQLException failure) {
-            throw new AssertionError(failure);
-        }
+        });
     }
 
     private Tally rollOutTwice(Release update) throws IOException, SQLException {
         List<Node> nodes = run.cluster().nodes();
         Node first = run.anyOf(nodes);
         Node second = run.cluster().nodesExcept(first).get(0);
-        Release original = run.firstRelease();
+        Release original = Release.absent();
         nodes.forEach(node -> node.install(original));
         run.start(nodes);
         long from = System.currentTimeMillis();
@@ -167,10 +157,7 @@ final class AdoptionScenario {
     private static long awaitOffset(long offset) {
         long now = System.currentTimeMillis();
         long instant = LockedJob.LONG.timeAfter(now + CALM - offset) + offset;
-        await("time passes")
-                .pollDelay(Duration.ofMillis(instant - now))
-                .forever()
-                .until(() -> true);
+        Run.proceed(Duration.ofMillis(instant - now));
         return instant;
     }
 

@@ -58,27 +58,18 @@ final class RelayScenario {
 
     /** Throws an {@link AssertionError} at the first violation. */
     static void run(Settings settings) throws IOException {
-        Path directory = Files.createTempDirectory(Files.createDirectories(settings.directory()), "relay-");
-        Path events = Files.createDirectory(directory.resolve("history"));
-        System.out.println("Running with " + settings + " in " + directory);
-        try (Cluster cluster = new Cluster(settings.target(), null, settings.nodes(), Release.current(), directory)) {
-            Recorder recorder = new Recorder(events, "suite");
-            FaultSuite.configure(settings, cluster, recorder);
-            cluster.open(events);
-            Outbox.createTables(cluster.database().jdbc());
-            Random random = new Random(settings.seed());
-            Run run = new Run(cluster, Release.current(), random, recorder, new HistoryReader(events), null);
-            run.start(cluster.nodes());
-            DatabaseServer server = cluster.database().server();
+        RelayReport report = Scenario.onNewCluster(settings, "relay", run -> {
+            Outbox.createTables(run.cluster().database().jdbc());
+            run.start(run.cluster().nodes());
+            DatabaseServer server = run.cluster().database().server();
             try (Producer producer = new Producer(server.url(server.administrator()))) {
-                new RelayScenario(run, producer).injectFaults(settings);
+                return new RelayScenario(run, producer).injectFaults(settings);
             }
-        } catch (SQLException | RuntimeException | AssertionError failure) {
-            throw new AssertionError(failure + "\nSee " + directory + ", and repeat with " + settings, failure);
-        }
+        });
+        System.out.println(report);
     }
 
-    private void injectFaults(Settings settings) throws IOException, SQLException {
+    private RelayReport injectFaults(Settings settings) throws IOException, SQLException {
         List<Strike> strikes = Stream.of(Strike.values())
                 .filter(strike -> embedded || strike != Strike.PEER_OUTAGE)
                 .toList();
@@ -96,7 +87,8 @@ final class RelayScenario {
             boolean isOutage = strike == Strike.DATABASE_OUTAGE || strike == Strike.PEER_OUTAGE;
             check(strike, isOutage ? System.nanoTime() : struck);
         }
-        System.out.println("Passed with " + producer.acknowledged().size() + " rows\n\n" + report);
+        System.out.println("Passed with " + producer.acknowledged().size() + " rows\n");
+        return report;
     }
 
     /** Gives all variants a full batch on the leader, and returns that node once the fenced relay has locked rows. */

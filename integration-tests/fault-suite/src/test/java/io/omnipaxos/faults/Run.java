@@ -168,10 +168,11 @@ record Run(
     }
 
     void proceed(double leases) {
-        polling("time passes")
-                .pollDelay(Duration.ofMillis((long) (Cluster.LEASE.toMillis() * leases)))
-                .forever()
-                .until(() -> true);
+        proceed(Duration.ofMillis((long) (Cluster.LEASE.toMillis() * leases)));
+    }
+
+    static void proceed(Duration time) {
+        polling("time passes").pollDelay(time).forever().until(() -> true);
     }
 
     /** Keeps a node's outage up for about a lease at most, or until the other nodes have taken over its work. */
@@ -203,13 +204,13 @@ record Run(
                         .allMatch(due -> Progress.missing(history.read(), due).isEmpty()));
     }
 
-    private static void requireAlive(Node node) {
+    static void requireAlive(Node node) {
         if (!node.process().isAlive()) {
             throw new AssertionError(node.name() + " exited unexpectedly:\n" + ChildProcess.tail(node.log()));
         }
     }
 
-    private static ConditionFactory polling(String description) {
+    static ConditionFactory polling(String description) {
         return await(description).dontCatchUncaughtExceptions().pollInterval(Duration.ofMillis(300));
     }
 }
