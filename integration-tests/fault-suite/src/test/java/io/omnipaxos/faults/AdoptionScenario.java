@@ -6,20 +6,15 @@ import io.omnipaxos.faults.adoption.Execution;
 import io.omnipaxos.faults.adoption.LockedJob;
 import io.omnipaxos.faults.adoption.Tally;
 import io.omnipaxos.faults.check.Progress;
-import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.Release;
-import io.omnipaxos.faults.history.HistoryReader;
-import io.omnipaxos.faults.history.Recorder;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 
 /** Rolls the library into a ShedLock application, back, and in again. The control never adds the library. */
 final class AdoptionScenario {

@@ -426,7 +426,7 @@ enum Fault {
             case GUIDES -> strikesWork() && this != SLOW_STATEMENT && this != SHORT_DEPLOYMENT;
             case ALL -> strikesWork() && this != SHORT_DEPLOYMENT;
             case COMPARISON -> strikesWork() && this != SLOW_STATEMENT;
-            case ADOPTION, RELAY -> false;
+            case ADOPTION, RELAY, DEFAULTS -> false;
         };
     }
 

@@ -44,6 +44,10 @@ public final class FaultSuite {
             RelayScenario.run(settings);
             return;
         }
+        if (settings.work() == Job.Selection.DEFAULTS) {
+            DefaultsScenario.run(settings);
+            return;
+        }
         Report report = record();
         if (!report.isClean()) {
             throw new AssertionError(report.details());

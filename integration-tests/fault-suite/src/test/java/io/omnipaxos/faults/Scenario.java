@@ -27,7 +27,8 @@ interface Scenario<T> {
             FaultSuite.configure(settings, cluster, recorder);
             cluster.open(events);
             Random random = new Random(settings.seed());
-            return scenario.play(new Run(cluster, Release.current(), random, recorder, new HistoryReader(events), null));
+            return scenario.play(
+                    new Run(cluster, Release.current(), random, recorder, new HistoryReader(events), null));
         } catch (SQLException | RuntimeException | AssertionError failure) {
             throw new AssertionError(failure + "\nSee " + directory + ", and repeat with " + settings, failure);
         }

@@ -3,6 +3,7 @@ package io.omnipaxos.faults;
 import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.faults.cluster.Target;
+import io.omnipaxos.faults.shop.Incident;
 import io.omnipaxos.faults.workload.Aim;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.springframework.boot.convert.DurationStyle;
  * @param url of an external database, or null
  * @param duration the run lasts at least this long, and until each fault has been injected once
  * @param count the run has at least this many faults
+ * @param plan the fixed faults of {@link DefaultsScenario}, or empty for random ones
  * @param aims the points at which aimed faults strike
  * @param fenced false for the control, whose transactional workloads are expected to violate their rules
  * @param keys whether the nodes have keyed jobs and {@code @RunOnce}
@@ -37,6 +39,7 @@ record Settings(
         Duration duration,
         List<Fault> faults,
         int count,
+        List<Incident> plan,
         List<Aim> aims,
         boolean fenced,
         boolean keys,
@@ -56,6 +59,7 @@ record Settings(
             "duration",
             "kinds",
             "count",
+            "plan",
             "aims",
             "fenced",
             "keys",
@@ -79,6 +83,12 @@ record Settings(
         }
         if (work == Job.Selection.ADOPTION && nodes != 2) {
             throw new IllegalArgumentException("faults.work=adoption needs faults.nodes=2");
+        }
+        if (work == Job.Selection.DEFAULTS && target != Target.EMBEDDED) {
+            throw new IllegalArgumentException("faults.work=defaults needs faults.target=embedded");
+        }
+        if (work != Job.Selection.DEFAULTS && !plan.isEmpty()) {
+            throw new IllegalArgumentException("faults.plan needs faults.work=defaults");
         }
         for (Fault fault : faults) {
             if (!fault.suits(work)) {
@@ -125,6 +135,11 @@ record Settings(
                         ? constants(Fault.class, values.get("kinds"))
                         : defaultFaults(target, values.containsKey("release"), keys, work),
                 Integer.parseInt(values.getOrDefault("count", "0")),
+                values.containsKey("plan")
+                        ? Stream.of(values.get("plan").split(","))
+                                .map(Incident::parse)
+                                .toList()
+                        : List.of(),
                 values.containsKey("aims") ? constants(Aim.class, values.get("aims")) : List.of(Aim.values()),
                 !"false".equals(values.get("fenced")),
                 keys,
@@ -178,6 +193,10 @@ record Settings(
                         ? ""
                         : " -Dfaults.kinds=" + names(faults))
                 + (count == 0 ? "" : " -Dfaults.count=" + count)
+                + (plan.isEmpty()
+                        ? ""
+                        : " -Dfaults.plan="
+                                + plan.stream().map(Incident::toString).collect(Collectors.joining(",")))
                 + (aims.equals(List.of(Aim.values())) ? "" : " -Dfaults.aims=" + names(aims))
                 + (fenced ? "" : " -Dfaults.fenced=false")
                 + (keys == (release == null) || hasWork() ? "" : " -Dfaults.keys=" + keys)

@@ -28,14 +28,16 @@ public record Job(String name, Variant variant, Work work) {
         /** Another application, which has only ShedLock's annotations and none of these jobs. */
         ADOPTION,
         /** Another application, which has only outbox relays. */
-        RELAY;
+        RELAY,
+        /** Another application, a web shop with the default settings of embedded mode. */
+        DEFAULTS;
 
         public static final String PROPERTY = "node.work";
 
         public List<Job> jobs() {
             Stream<Job> guides = Stream.of(SHOP_BILL, SHOP_SHIP, BILLING_BILL);
             return switch (this) {
-                case NONE, ADOPTION, RELAY -> List.of();
+                case NONE, ADOPTION, RELAY, DEFAULTS -> List.of();
                 case GUIDES -> guides.toList();
                 case ALL ->
                     Stream.concat(

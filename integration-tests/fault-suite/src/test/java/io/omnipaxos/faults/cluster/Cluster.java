@@ -6,6 +6,7 @@ import io.omnipaxos.faults.application.Ledger;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.outbox.RelayApplication;
+import io.omnipaxos.faults.shop.ShopApplication;
 import io.omnipaxos.faults.workload.CronJobs;
 import io.omnipaxos.faults.workload.Effects;
 import io.omnipaxos.faults.workload.KeyCatalog;
@@ -95,8 +96,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Adds the application's work. Each run has a thread and a connection. Except in the comparison, the adoption and the
-     * relays, runs outlast the drain timeout.
+     * Adds the application's work. Each run has a thread and a connection. Except in the comparison, the adoption, the
+     * relays and the shop, runs outlast the drain timeout.
      */
     public void addWork(Job.Selection selection, Recorder recorder) {
         work = selection;
@@ -107,6 +108,8 @@ public final class Cluster implements AutoCloseable {
             set("omnipaxos.scheduling.adopt-shedlock", true);
         } else if (selection == Job.Selection.RELAY) {
             nodes.forEach(node -> node.useApplication(RelayApplication.class));
+        } else if (selection == Job.Selection.DEFAULTS) {
+            nodes.forEach(node -> node.useApplication(ShopApplication.class));
         } else if (selection != Job.Selection.COMPARISON) {
             set("omnipaxos.handover.drain-timeout", Duration.ofMillis(300));
         }
@@ -185,11 +188,16 @@ public final class Cluster implements AutoCloseable {
             node.set("spring.main.banner-mode", "off");
             node.set(
                     "spring.datasource.hikari.maximum-pool-size",
-                    work == Job.Selection.ADOPTION || work == Job.Selection.RELAY
-                            ? 10
-                            : 4 + work.jobs().size());
+                    switch (work) {
+                        case ADOPTION, RELAY -> 10;
+                        case DEFAULTS -> 25;
+                        default -> 4 + work.jobs().size();
+                    });
+        }
+        if (work != Job.Selection.DEFAULTS) {
+            set("spring.main.web-application-type", "none");
             // Often enough that restarted nodes need a snapshot.
-            node.set("omnipaxos.storage.snapshot-after-entries", 300);
+            set("omnipaxos.storage.snapshot-after-entries", 300);
         }
         if (groups.stream().anyMatch(Group::hasTransactions)) {
             // Recorded releases reject this property.
@@ -204,12 +212,13 @@ public final class Cluster implements AutoCloseable {
 
     private void configureEmbeddedMode() {
         List<Integer> ports = FreePorts.find(nodes.size());
+        String listener = work == Job.Selection.DEFAULTS ? "server" : "omnipaxos.transport";
         for (int i = 0; i < nodes.size(); i++) {
             Node node = nodes.get(i);
             node.set("spring.datasource.url", database.url(database.address().getPort(), user(node)));
             node.set("omnipaxos.pid", i + 1);
-            node.set("omnipaxos.transport.address", "127.0.0.1");
-            node.set("omnipaxos.transport.port", ports.get(i));
+            node.set(listener + ".address", "127.0.0.1");
+            node.set(listener + ".port", ports.get(i));
             node.set("omnipaxos.storage.directory", node.storage());
             setTimeout(node, "omnipaxos.election-tick-timeout", 20);
             setTimeout(node, "omnipaxos.session.duration", LEASE);
@@ -236,16 +245,19 @@ public final class Cluster implements AutoCloseable {
         setTimeout(node, "omnipaxos.lease.duration", LEASE);
     }
 
-    /** The outbox relays run with the library's defaults. */
+    private boolean hasDefaultTimeouts() {
+        return work == Job.Selection.RELAY || work == Job.Selection.DEFAULTS;
+    }
+
     private void setTimeout(Node node, String property, Object value) {
-        if (work != Job.Selection.RELAY) {
+        if (!hasDefaultTimeouts()) {
             node.set(property, value);
         }
     }
 
-    /** The outbox relays share a database user, because a successor can end only the sessions of its own user. */
+    /** The nodes of the relays and of the shop share a database user, because a successor can end only the sessions of its own user. */
     private String user(Node node) {
-        return (work == Job.Selection.RELAY ? nodes.get(0) : node).name();
+        return (hasDefaultTimeouts() ? nodes.get(0) : node).name();
     }
 
     public void start(Node node) throws IOException {

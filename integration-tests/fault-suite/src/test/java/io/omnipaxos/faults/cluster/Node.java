@@ -9,6 +9,7 @@ import io.omnipaxos.fixtures.Relay;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,6 +56,11 @@ public final class Node {
 
     public ChildProcess process() {
         return process;
+    }
+
+    /** Returns the address of its web server, which no relay affects. Only the shop has one. */
+    public URI url() {
+        return URI.create("http://127.0.0.1:" + properties.getProperty("server.port"));
     }
 
     public Path log() {

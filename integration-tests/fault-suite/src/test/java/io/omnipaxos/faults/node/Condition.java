@@ -10,7 +10,7 @@ public enum Condition {
     FORCED_RELEASE,
     /** A node with outbox relays resigns once. */
     RESIGNATION,
-    /** A node with outbox relays does not ask for ShedLock's lock. */
+    /** A node with outbox relays or the shop does not ask for ShedLock's lock. */
     SHEDLOCK_STANDBY,
     EXHAUSTED_POOL,
     /** Moves the connections of {@link #EXHAUSTED_POOL} to another schema, and returns them to the pool. */

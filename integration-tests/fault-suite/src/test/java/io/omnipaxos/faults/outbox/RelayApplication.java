@@ -15,11 +15,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.LockProvider;
-import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.beans.factory.annotation.Value;
@@ -80,11 +78,7 @@ public class RelayApplication {
 
     @Bean
     LockProvider lockProvider(JdbcTemplate jdbc) {
-        LockProvider provider = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
-                .withJdbcTemplate(jdbc)
-                .usingDbTime()
-                .build());
-        return lock -> Condition.SHEDLOCK_STANDBY.isActive(DIRECTORY) ? Optional.empty() : provider.lock(lock);
+        return ShedLockSetup.providerWithStandby(jdbc);
     }
 
     @Bean

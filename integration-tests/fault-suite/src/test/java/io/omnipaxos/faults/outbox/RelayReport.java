@@ -52,7 +52,8 @@ public final class RelayReport {
                                 spread(takeovers, Takeover::commit));
     }
 
-    private static <T> String spread(List<T> samples, ToDoubleFunction<T> figure) {
+    /** Formats the median and the maximum of at least one sample. */
+    public static <T> String spread(List<T> samples, ToDoubleFunction<T> figure) {
         double[] sorted = samples.stream().mapToDouble(figure).sorted().toArray();
         int last = sorted.length - 1;
         return String.format(Locale.ROOT, "%.1f (%.1f)", (sorted[last / 2] + sorted[(last + 1) / 2]) / 2, sorted[last]);
