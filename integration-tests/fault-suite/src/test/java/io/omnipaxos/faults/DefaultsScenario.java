@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -94,6 +95,9 @@ final class DefaultsScenario {
                 report.add(plan.isEmpty() ? incident.type().toString() : incident.toString(), outcome);
                 check(title, outcome);
             }
+        } catch (ConditionTimeoutException stuck) {
+            System.out.println("  responses: " + customers.takeStatuses());
+            throw stuck;
         } finally {
             System.out.println("\n" + report);
         }
@@ -227,7 +231,7 @@ final class DefaultsScenario {
             violations.add(title + ": " + violation);
         }
         assertThat(tables.repeatedExports())
-                .as("times that a key committed twice")
+                .as("times that a key or a short job committed twice")
                 .isEmpty();
         assertThat(tables.repeatedSales())
                 .as("sales that overlapped under one lock")

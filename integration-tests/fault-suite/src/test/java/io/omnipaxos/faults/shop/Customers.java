@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Sends requests to each node at a fixed rate, whether or not earlier ones were answered. Thread-safe. */
 public final class Customers implements AutoCloseable {
 
-    /** Enough to occupy all 200 request threads of a node if each request waits 15 s for its lock. */
-    private static final int PER_SECOND = 16;
+    /** Enough to occupy all 200 request threads of a node if each request waits 30 s for its lock. */
+    private static final int PER_SECOND = 8;
 
     private static final int PRODUCTS = 100;
     private static final int BURST = 1_000;
@@ -73,11 +73,12 @@ public final class Customers implements AutoCloseable {
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofString());
     }
 
-    /** Returns whether the last three seconds were after an instant, and nine in ten of their requests have succeeded. */
+    /** Returns whether the requests of three to one seconds ago were sent after an instant, and nine in ten have succeeded. */
     public boolean areServedAfter(Instant time) {
         Instant from = Instant.now().minusSeconds(3);
         double served = requests.stream()
-                .filter(request -> request.sent().isAfter(from))
+                .filter(request ->
+                        request.sent().isAfter(from) && request.sent().isBefore(from.plusSeconds(2)))
                 .mapToInt(request -> request.status() == 200 ? 1 : 0)
                 .average()
                 .orElse(0);

@@ -83,7 +83,7 @@ public class ShopApplication {
         }
 
         @PostMapping("/sales/{product}")
-        @Exclusive(key = "'product-' + #p0", waitFor = "15s", fenced = true)
+        @Exclusive(key = "'product-' + #p0", waitFor = "30s", fenced = true)
         @Transactional
         public void sell(@PathVariable("product") int product) {
             tables.sell(product);

@@ -3,6 +3,7 @@ package io.omnipaxos.faults.shop;
 import io.omnipaxos.faults.shop.ShopJob.Guard;
 import io.omnipaxos.faults.shop.ShopJob.Work;
 import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.scheduling.ScheduledRun;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
@@ -12,7 +13,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** One method for each {@link ShopJob}. A run reads its open items, and writes one row for each. */
+/** One method for each {@link ShopJob}, which writes a row for each open item, and a short job for each leadership. */
 public class ShopJobs {
 
     static final String NAME = "books";
@@ -108,6 +109,21 @@ public class ShopJobs {
     @Transactional
     public void shedLockClosing() throws InterruptedException {
         process(Work.CLOSING, Guard.SHEDLOCK);
+    }
+
+    /** A successor runs this at once. Without its transaction, a former leader's long run could still commit. */
+    @LeaderOnly(fenced = true)
+    @Scheduled(cron = EVERY_SECOND)
+    @Transactional
+    public void export() {
+        tables.export("leader", ScheduledRun.current().orElseThrow().scheduledTime());
+    }
+
+    @LeaderOnly(name = NAME, fenced = true)
+    @Scheduled(cron = EVERY_SECOND)
+    @Transactional
+    public void namedExport() {
+        tables.export(NAME, ScheduledRun.current().orElseThrow().scheduledTime());
     }
 
     /** Returns the number of runs that have items, including those that are about to commit. */
