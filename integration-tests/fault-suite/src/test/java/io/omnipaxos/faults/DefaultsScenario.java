@@ -77,10 +77,10 @@ final class DefaultsScenario {
         List<Incident> plan = settings.plan();
         Deck<Type> deck = new Deck<>(Type.round(), run.random());
         int count = Math.max(settings.count(), plan.isEmpty() ? Type.round().size() : plan.size());
-        awaitRecovery(Instant.now());
-        long end = System.nanoTime() + settings.duration().toNanos();
         int number = 0;
         try {
+            awaitRecovery(Instant.now());
+            long end = System.nanoTime() + settings.duration().toNanos();
             while (number < count || System.nanoTime() < end) {
                 Incident incident =
                         plan.isEmpty() ? Incident.draw(deck.draw(), run.random()) : plan.get(number % plan.size());
