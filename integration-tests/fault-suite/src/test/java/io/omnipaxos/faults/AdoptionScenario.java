@@ -6,20 +6,15 @@ import io.omnipaxos.faults.adoption.Execution;
 import io.omnipaxos.faults.adoption.LockedJob;
 import io.omnipaxos.faults.adoption.Tally;
 import io.omnipaxos.faults.check.Progress;
-import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.Release;
-import io.omnipaxos.faults.history.HistoryReader;
-import io.omnipaxos.faults.history.Recorder;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 
 /** Rolls the library into a ShedLock application, back, and in again. The control never adds the library. */
 final class AdoptionScenario {
@@ -52,31 +47,21 @@ final class AdoptionScenario {
     }
 
     static Tally record(Settings settings, String name, Release update) throws IOException {
-        Path directory = Files.createTempDirectory(Files.createDirectories(settings.directory()), name + "-");
-        Path events = Files.createDirectory(directory.resolve("history"));
-        System.out.println("Running with " + settings + " in " + directory);
-        try (Cluster cluster = new Cluster(settings.target(), null, settings.nodes(), Release.current(), directory)) {
-            Recorder recorder = new Recorder(events, "suite");
-            FaultSuite.configure(settings, cluster, recorder);
-            cluster.open(events);
-            Execution.createTable(cluster.database().jdbc());
-            Random random = new Random(settings.seed());
-            Run run = new Run(cluster, Release.absent(), random, recorder, new HistoryReader(events), null);
+        return Scenario.onNewCluster(settings, name, run -> {
+            Execution.createTable(run.cluster().database().jdbc());
             Tally tally = new AdoptionScenario(run).rollOutTwice(update);
             Files.write(
-                    directory.resolve("executions"),
+                    run.cluster().directory().resolve("executions"),
                     tally.executions().stream().map(Execution::toString).toList());
             return tally;
-        } catch (SQLException failure) {
-            throw new AssertionError(failure);
-        }
+        });
     }
 
     private Tally rollOutTwice(Release update) throws IOException, SQLException {
         List<Node> nodes = run.cluster().nodes();
         Node first = run.anyOf(nodes);
         Node second = run.cluster().nodesExcept(first).get(0);
-        Release original = run.firstRelease();
+        Release original = Release.absent();
         nodes.forEach(node -> node.install(original));
         run.start(nodes);
         long from = System.currentTimeMillis();
@@ -167,10 +152,7 @@ final class AdoptionScenario {
     private static long awaitOffset(long offset) {
         long now = System.currentTimeMillis();
         long instant = LockedJob.LONG.timeAfter(now + CALM - offset) + offset;
-        await("time passes")
-                .pollDelay(Duration.ofMillis(instant - now))
-                .forever()
-                .until(() -> true);
+        Run.proceed(Duration.ofMillis(instant - now));
         return instant;
     }
 

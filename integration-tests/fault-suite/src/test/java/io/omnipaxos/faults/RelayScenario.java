@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.faults.check.Progress;
-import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.cluster.Node;
-import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.faults.cluster.Target;
 import io.omnipaxos.faults.history.Event;
 import io.omnipaxos.faults.history.Event.Kind;
-import io.omnipaxos.faults.history.HistoryReader;
-import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.faults.outbox.Damage;
 import io.omnipaxos.faults.outbox.Outbox;
@@ -21,11 +17,8 @@ import io.omnipaxos.faults.outbox.TaskCalls;
 import io.omnipaxos.fixtures.DatabaseServer;
 import io.omnipaxos.fixtures.Relay;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -58,27 +51,18 @@ final class RelayScenario {
 
     /** Throws an {@link AssertionError} at the first violation. */
     static void run(Settings settings) throws IOException {
-        Path directory = Files.createTempDirectory(Files.createDirectories(settings.directory()), "relay-");
-        Path events = Files.createDirectory(directory.resolve("history"));
-        System.out.println("Running with " + settings + " in " + directory);
-        try (Cluster cluster = new Cluster(settings.target(), null, settings.nodes(), Release.current(), directory)) {
-            Recorder recorder = new Recorder(events, "suite");
-            FaultSuite.configure(settings, cluster, recorder);
-            cluster.open(events);
-            Outbox.createTables(cluster.database().jdbc());
-            Random random = new Random(settings.seed());
-            Run run = new Run(cluster, Release.current(), random, recorder, new HistoryReader(events), null);
-            run.start(cluster.nodes());
-            DatabaseServer server = cluster.database().server();
+        RelayReport report = Scenario.onNewCluster(settings, "relay", run -> {
+            Outbox.createTables(run.cluster().database().jdbc());
+            run.start(run.cluster().nodes());
+            DatabaseServer server = run.cluster().database().server();
             try (Producer producer = new Producer(server.url(server.administrator()))) {
-                new RelayScenario(run, producer).injectFaults(settings);
+                return new RelayScenario(run, producer).injectFaults(settings);
             }
-        } catch (SQLException | RuntimeException | AssertionError failure) {
-            throw new AssertionError(failure + "\nSee " + directory + ", and repeat with " + settings, failure);
-        }
+        });
+        System.out.println(report);
     }
 
-    private void injectFaults(Settings settings) throws IOException, SQLException {
+    private RelayReport injectFaults(Settings settings) throws IOException, SQLException {
         List<Strike> strikes = Stream.of(Strike.values())
                 .filter(strike -> embedded || strike != Strike.PEER_OUTAGE)
                 .toList();
@@ -96,7 +80,8 @@ final class RelayScenario {
             boolean isOutage = strike == Strike.DATABASE_OUTAGE || strike == Strike.PEER_OUTAGE;
             check(strike, isOutage ? System.nanoTime() : struck);
         }
-        System.out.println("Passed with " + producer.acknowledged().size() + " rows\n\n" + report);
+        System.out.println("Passed with " + producer.acknowledged().size() + " rows\n");
+        return report;
     }
 
     /** Gives all variants a full batch on the leader, and returns that node once the fenced relay has locked rows. */
