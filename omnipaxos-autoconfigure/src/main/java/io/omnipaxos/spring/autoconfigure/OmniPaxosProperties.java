@@ -639,8 +639,22 @@ public record OmniPaxosProperties(
      *
      * @param drainTimeout Maximum time to wait for running leader-only work to finish. Unless it is set, a shutdown waits for nearly
      *     spring.lifecycle.timeout-per-shutdown-phase.
+     * @param failbackDelay Time for which a node with a higher leader priority must be stable before it receives the leadership.
+     *     Set it on every node. Defaults to no failback.
      */
-    public record Handover(@DefaultValue("10s") Duration drainTimeout) {}
+    public record Handover(
+            @DefaultValue("10s") Duration drainTimeout,
+            @Nullable Duration failbackDelay) {
+
+        /** Binds all properties. */
+        @ConstructorBinding
+        public Handover {}
+
+        /** Takes the properties of release 0.5.0; later ones have their defaults. */
+        public Handover(Duration drainTimeout) {
+            this(drainTimeout, null);
+        }
+    }
 
     /**
      * Leadership callbacks.
