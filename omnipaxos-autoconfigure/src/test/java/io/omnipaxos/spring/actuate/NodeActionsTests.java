@@ -56,6 +56,14 @@ class NodeActionsTests {
     }
 
     @Test
+    void reachALeaderThatIsAlreadyDraining() {
+        leadership.drain();
+
+        assertRefused(act("resign", NONE), 409, "leadership was not handed over");
+        assertRefused(act("transfer", TO_2), 409, "leadership was not handed over");
+    }
+
+    @Test
     void sayWhyTheyFailed() {
         leadership.handsOver(CompletableFuture.failedFuture(new IllegalArgumentException("node 2 is not a member")));
         reconfigured.completeExceptionally(new ReconfigurationException("node 2 is not up to date; nothing changed"));

@@ -59,6 +59,7 @@
  *   <li>{@code run-once-*}: one for each skipped id, which takes over its work if the running node fails, and one that confirms
  *       the declared ids.
  *   <li>{@code step-aside-*}: health checks, and the decision to step aside.
+ *   <li>{@code failback-*}: the decision to return the leadership to a preferred node.
  *   <li>{@code dashboard-*}: one action of the live view, or with WebFlux one read of its data.
  *   <li>{@code deleted-files}: frees the space of the storage's deleted files. Ends when idle.
  *   <li>{@code host-name}: one lookup at startup, if neither the environment nor the kernel provides the name.

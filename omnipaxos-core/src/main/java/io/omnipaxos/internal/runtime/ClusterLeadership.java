@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ public final class ClusterLeadership implements Grantor {
     private volatile boolean stopping;
     private volatile CompletableFuture<Void> namesReleased = CompletableFuture.completedFuture(null);
 
+    private volatile @Nullable BiFunction<Tenure, Long, CompletableFuture<?>> choiceRecorder;
+    private CompletableFuture<Void> handoverRecorded = CompletableFuture.completedFuture(null);
+
     /** Completes once there is a leader again after a handover. */
     private CompletableFuture<Void> takenOver = CompletableFuture.completedFuture(null);
 
@@ -45,7 +50,7 @@ public final class ClusterLeadership implements Grantor {
     private @Nullable Tenure lapsed;
 
     /** Until when the drain timeout of a handover is put off; null for an ordinary handover. */
-    private @Nullable Long sparesRunsUntilNanos;
+    private volatile @Nullable Long sparesRunsUntilNanos;
 
     /** The log's part in a handover. See {@link Grantor}. */
     interface Protocol {
@@ -62,7 +67,7 @@ public final class ClusterLeadership implements Grantor {
         }
     }
 
-    private record Started(Protocol protocol, LeadershipContext context) {}
+    private record Started(Protocol protocol, LeadershipContext context, BooleanSupplier healthy) {}
 
     public ClusterLeadership(
             NodeSettings settings,
@@ -87,8 +92,8 @@ public final class ClusterLeadership implements Grantor {
         return local.admissions();
     }
 
-    void start(Protocol protocol, LeadershipContext context) {
-        started = new Started(protocol, context);
+    void start(Protocol protocol, LeadershipContext context, BooleanSupplier healthy) {
+        started = new Started(protocol, context, healthy);
         local.start(context);
     }
 
@@ -149,6 +154,50 @@ public final class ClusterLeadership implements Grantor {
     public void limitHandover() {
         sparesRunsUntilNanos = null;
         local.limitHandover();
+    }
+
+    @Override
+    public void expediteHandover() {
+        if (sparesRunsUntilNanos != null) {
+            started().context().loop().execute(this::limitHandover, () -> {});
+        }
+    }
+
+    /** Returns whether this node is a candidate that neither steps aside nor has a slow disk. Thread-safe. */
+    public boolean isHealthy() {
+        Started current = started;
+        return current != null && current.healthy().getAsBoolean();
+    }
+
+    /** Requests a handover that {@linkplain #spareRuns spares runs}, and records it if it begins. Thread-safe. */
+    public CompletableFuture<Boolean> failBack(
+            long pid, IdleWait wait, long nowNanos, Supplier<CompletableFuture<?>> recorder) {
+        return local.offerTo(pid, () -> {
+            spareRuns(wait, nowNanos);
+            recordBeforeRelease(recorder);
+        });
+    }
+
+    /** Sets the function that records a {@linkplain #successorChosen chosen successor}. Thread-safe. */
+    public void setChoiceRecorder(BiFunction<Tenure, Long, CompletableFuture<?>> recorder) {
+        choiceRecorder = recorder;
+    }
+
+    @Override
+    public void successorChosen(Tenure ending, long successor) {
+        var recorder = choiceRecorder;
+        if (recorder != null) {
+            recordBeforeRelease(() -> recorder.apply(ending, successor));
+        }
+    }
+
+    /** The record must survive a crash of this node right after the handover, but a log that hangs must not prevent the handover. */
+    private void recordBeforeRelease(Supplier<CompletableFuture<?>> recorder) {
+        LeadershipContext context = started().context();
+        CompletableFuture<Void> written = CompletableFuture.completedFuture(recorder)
+                .thenComposeAsync(write -> CompletableFuture.allOf(write.get()), context.answers())
+                .exceptionally(failure -> null);
+        handoverRecorded = context.bounded(written, settings.leaseDuration().multipliedBy(2), () -> {});
     }
 
     void tick(long nowNanos) {
@@ -258,6 +307,6 @@ public final class ClusterLeadership implements Grantor {
 
     @Override
     public CompletableFuture<Void> readyToRelease() {
-        return namesReleased;
+        return CompletableFuture.allOf(namesReleased, handoverRecorded);
     }
 }

@@ -43,6 +43,7 @@ public final class NodeRuntime implements AppliedState.Results {
     private final Backups backups;
     private final LastResort lastResort;
     private final Log log;
+    private volatile boolean stepsAside;
 
     /** @param opener creates the log, which may keep the runtime's components but must not use them before its start */
     public NodeRuntime(NodeContext node, Log.Parameters parameters, Function<NodeRuntime, Log> opener) {
@@ -158,7 +159,8 @@ public final class NodeRuntime implements AppliedState.Results {
                         observations,
                         node.view()::happened,
                         node.directory(),
-                        lastResort::isStopping));
+                        lastResort::isStopping),
+                this::isHealthy);
         log.start();
         sessions.ifPresent(service -> service.attach(log.sessions(), settings, node.host()));
     }
@@ -169,7 +171,16 @@ public final class NodeRuntime implements AppliedState.Results {
         sessions.ifPresent(SessionService::stand);
     }
 
+    @SuppressWarnings("deprecation")
+    private boolean isHealthy() {
+        return lastResort.isCandidate() && !stepsAside && !log.sessions().hasSlowDisk();
+    }
+
     public void stepAsideFromNames(boolean aside) {
+        if (aside && !stepsAside) {
+            leadership.expediteHandover();
+        }
+        stepsAside = aside;
         sessions.ifPresent(service -> service.stepAside(aside));
     }
 

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.tenure;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.Tenure;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,12 @@ public interface Grantor {
      * @param successor the pid of the next leader, or 0 for any candidate. This node's own pid asks for a higher token
      */
     void endLeadership(long successor, boolean evenIfNobodyFollows);
+
+    /** Starts the drain timeout of a handover that waits without one. Thread-safe. */
+    default void expediteHandover() {}
+
+    /** Called when a handover begins that the application or an operator has requested. */
+    default void successorChosen(Tenure ending, long successor) {}
 
     /** Running work has begun to need an extended lease. Thread-safe. */
     default void extendLease() {}

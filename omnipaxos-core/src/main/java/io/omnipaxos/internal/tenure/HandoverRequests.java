@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * The requests to give up a leadership, in the order of their arrival. The grantor sees one at a time, and a handover responds to
@@ -19,7 +20,11 @@ final class HandoverRequests {
 
     /** @param quiet whether a refusal is expected, and therefore not logged */
     private record Request(
-            long successor, boolean evenIfNobodyFollows, boolean quiet, CompletableFuture<Boolean> given) {}
+            long successor,
+            boolean evenIfNobodyFollows,
+            boolean quiet,
+            LongConsumer onBegin,
+            CompletableFuture<Boolean> given) {}
 
     HandoverRequests(Grantor grantor, LeadershipContext context, LeadershipLog log) {
         this.grantor = grantor;
@@ -27,9 +32,14 @@ final class HandoverRequests {
         this.log = log;
     }
 
-    /** Completes with whether the leadership was given up, and to this successor unless that is 0. Thread-safe. */
-    CompletableFuture<Boolean> submit(long successor, boolean evenIfNobodyFollows, boolean quiet) {
-        Request request = new Request(successor, evenIfNobodyFollows, quiet, new CompletableFuture<>());
+    /**
+     * Completes with whether the leadership was given up, and to this successor unless that is 0. Thread-safe.
+     *
+     * @param onBegin receives the actual successor on the loop, if a handover begins while the request waits
+     */
+    CompletableFuture<Boolean> submit(
+            long successor, boolean evenIfNobodyFollows, boolean quiet, LongConsumer onBegin) {
+        Request request = new Request(successor, evenIfNobodyFollows, quiet, onBegin, new CompletableFuture<>());
         context.loop()
                 .execute(
                         () -> {
@@ -63,8 +73,9 @@ final class HandoverRequests {
         }
     }
 
-    void handoverBegan() {
+    void handoverBegan(long successor) {
         handingOver = true;
+        requests.forEach(request -> request.onBegin().accept(successor));
     }
 
     /** @param nextLeader completes with the pid of the node that takes over, or 0 */

@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,11 @@ public final class LocalLeadership implements Leadership {
         return admissions;
     }
 
+    /** Thread-safe. */
+    public Grantor grantor() {
+        return grantor;
+    }
+
     /** Returns the running work that ends by itself. Thread-safe. */
     public Stream<? extends AdmittedWork> awaitedWork() {
         return running.stream().filter(AdmittedWork::isAwaited);
@@ -170,7 +176,7 @@ public final class LocalLeadership implements Leadership {
         LeadershipContext context = current.context();
         Handover begun = new Handover(ballot, successor);
         handover = begun;
-        current.requests().handoverBegan();
+        current.requests().handoverBegan(successor);
         context.observer().handover(successor, log.named(reason), begun.over);
         context.events().accept(NodeEvent.Kind.HANDOVER, log.named("a handover begins: " + reason));
         admissions.stopFor(ballot);
@@ -476,7 +482,7 @@ public final class LocalLeadership implements Leadership {
 
     @Override
     public CompletableFuture<Boolean> resign() {
-        return request(0, false, false);
+        return choose(0);
     }
 
     @Override
@@ -485,7 +491,28 @@ public final class LocalLeadership implements Leadership {
         if (invalid != null) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(invalid));
         }
-        return pid == grantor.pid() ? CompletableFuture.completedFuture(false) : request(pid, false, false);
+        return pid == grantor.pid() ? CompletableFuture.completedFuture(false) : choose(pid);
+    }
+
+    private CompletableFuture<Boolean> choose(long wanted) {
+        CompletableFuture<Boolean> given = request(wanted, false, false, successor -> {
+            // An earlier request may have caused this handover.
+            grantor.expediteHandover();
+            if (announced != null && (wanted == 0 || wanted == successor)) {
+                grantor.successorChosen(announced, successor);
+            }
+        });
+        grantor.expediteHandover();
+        return given;
+    }
+
+    /** As {@link #transferTo}, but not a choice of the application. Runs an action on the loop as the handover begins. Thread-safe. */
+    public CompletableFuture<Boolean> offerTo(long pid, Runnable onBegin) {
+        return request(pid, false, false, successor -> {
+            if (successor == pid) {
+                onBegin.run();
+            }
+        });
     }
 
     /** As {@link #resign()}, but a refusal is not logged, so that the caller can repeat the request. Thread-safe. */
@@ -499,12 +526,17 @@ public final class LocalLeadership implements Leadership {
     }
 
     private CompletableFuture<Boolean> request(long successor, boolean evenIfNobodyFollows, boolean quiet) {
+        return request(successor, evenIfNobodyFollows, quiet, actual -> {});
+    }
+
+    private CompletableFuture<Boolean> request(
+            long successor, boolean evenIfNobodyFollows, boolean quiet, LongConsumer onBegin) {
         Started current = started;
         // A node that leads only for its locks after admission has stopped can still make an offer.
         boolean leads = quiet ? leaseRemaining().isPresent() : QuietChecks.isLeader(this);
         return current == null || (!leads && !evenIfNobodyFollows)
                 ? CompletableFuture.completedFuture(false)
-                : current.requests().submit(successor, evenIfNobodyFollows, quiet);
+                : current.requests().submit(successor, evenIfNobodyFollows, quiet, onBegin);
     }
 
     private NotLeaderException refusal() {
