@@ -239,7 +239,8 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
     }
 
-    private @Nullable OmniPaxosNode present() {
+    /** Returns the latest node, or null before its start. */
+    public @Nullable OmniPaxosNode present() {
         Managed own = managed;
         return own == null ? null : own.node().present();
     }

@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.failback.Failback;
+import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
@@ -8,13 +10,16 @@ import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.names.NameChecks;
 import io.omnipaxos.spring.node.AdmissionEnd;
 import io.omnipaxos.spring.node.BeanLeadership;
+import io.omnipaxos.spring.node.ContextServices;
 import io.omnipaxos.spring.node.NodeCandidacy;
 import io.omnipaxos.spring.node.NodeStart;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.node.StepAside;
 import io.omnipaxos.spring.scheduling.KeyedJobs;
+import io.omnipaxos.spring.state.ReplicatedMaps;
 import io.omnipaxos.spring.transport.PeerSecurity;
 import java.util.Map;
+import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -113,6 +118,21 @@ class NodeLifecycleConfiguration {
                         properties.successThreshold(),
                         omniPaxosDerivedSettings.takeoverTime(omniPaxosNodeSettings)),
                 StringUtils.hasText(group) ? new HealthGroup(group.strip(), context) : null);
+    }
+
+    @Bean
+    @Conditional(PropertyCondition.FailbackIsEnabled.class)
+    Failback omniPaxosFailback(
+            NodeLifespan omniPaxosNodeLifespan,
+            ReplicatedMaps omniPaxosReplicatedMaps,
+            ContextServices omniPaxosServices,
+            DerivedSettings omniPaxosDerivedSettings) {
+        return new Failback(
+                omniPaxosNodeLifespan::present,
+                omniPaxosReplicatedMaps.get(Failback.MAP),
+                omniPaxosServices.maps().store(),
+                Objects.requireNonNull(
+                        omniPaxosDerivedSettings.properties().handover().failbackDelay()));
     }
 
     @Bean

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.internal.directory.NodeProfile;
 import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.node.BootstrapSettings;
+import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Limits;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.RedisStorage;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Transport;
@@ -42,6 +43,7 @@ final class PropertyChecks {
         checkRecovery();
         checkBudgets();
         checkStepAside();
+        checkFailback();
         checkMapLimits();
         checkGracePeriod();
         checkJobTimeout();
@@ -190,6 +192,19 @@ final class PropertyChecks {
         Duration leaderlessAfter = properties.health().leaderlessAfter();
         if (leaderlessAfter != null) {
             checkTimeout("health.leaderlessAfter", leaderlessAfter, "5s");
+        }
+    }
+
+    private void checkFailback() {
+        Duration delay = properties.handover().failbackDelay();
+        if (delay != null && (delay.toSeconds() < 1 || delay.compareTo(Duration.ofDays(7)) > 0)) {
+            reject(
+                    "handover.failbackDelay",
+                    "must be between 1s and 7d; write for example 1m, or remove it to disable failback");
+        } else if (delay != null && properties.election() != ElectionAlgorithm.BALLOT) {
+            reject(
+                    "handover.failbackDelay",
+                    "needs leader priorities, which only the ballot election has; remove it or omnipaxos.election");
         }
     }
 

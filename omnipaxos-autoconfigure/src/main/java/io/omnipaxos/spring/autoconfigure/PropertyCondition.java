@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.spring.binding.PropertyBinder;
+import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
@@ -92,6 +93,13 @@ abstract class PropertyCondition<T> extends SpringBootCondition {
                     "omnipaxos.storage.type",
                     OmniPaxosProperties.Storage.Type.class,
                     value -> value == OmniPaxosProperties.Storage.Type.REDIS);
+        }
+    }
+
+    static final class FailbackIsEnabled extends PropertyCondition<Duration> {
+
+        FailbackIsEnabled() {
+            super("omnipaxos.handover.failback-delay", Duration.class, value -> value != null);
         }
     }
 

@@ -101,6 +101,7 @@ class BeanTableTests {
         DATABASE_MODE("omnipaxos.mode=database"),
         WITH_SYNC_HEALTH("management.health.omnipaxos-sync.enabled=true"),
         WITH_STEP_ASIDE("omnipaxos.step-aside.enabled=true"),
+        WITH_FAILBACK("omnipaxos.handover.failback-delay=1m"),
         WITH_DASHBOARD("omnipaxos.dashboard.enabled=true"),
         WITHOUT_CLIENTS_OF_SPRING(ClientHttpRequestInterceptor.class);
 
@@ -208,6 +209,7 @@ class BeanTableTests {
                 "TransportConfiguration.omniPaxosPeerSecurity",
                 "TransportConfiguration.omniPaxosHttpTransportSettings",
                 "TransportConfiguration.omniPaxosTransportFactory");
+        TABLE.put("NodeLifecycleConfiguration.omniPaxosFailback", EnumSet.of(Situation.WITH_FAILBACK));
         TABLE.put("NodeLifecycleConfiguration.omniPaxosStepAside", EnumSet.of(Situation.WITH_STEP_ASIDE));
         TABLE.put("DisabledConfiguration.omniPaxosLeadership", EnumSet.of(Situation.SWITCHED_OFF));
         TABLE.put("DisabledConfiguration.omniPaxosReplicatedMaps", EnumSet.of(Situation.SWITCHED_OFF));
@@ -400,6 +402,7 @@ class BeanTableTests {
                         "NodeLifecycleConfiguration.omniPaxosNodeLiveness",
                         "NodeLifecycleConfiguration.omniPaxosNodeStart",
                         "NodeLifecycleConfiguration.omniPaxosStepAside",
+                        "NodeLifecycleConfiguration.omniPaxosFailback",
                         "OmniPaxosDashboardAutoConfiguration.omniPaxosDashboardController",
                         "OmniPaxosDashboardAutoConfiguration.omniPaxosDashboardDataController",
                         "OmniPaxosDashboardAutoConfiguration.omniPaxosReactiveDashboardDataController",

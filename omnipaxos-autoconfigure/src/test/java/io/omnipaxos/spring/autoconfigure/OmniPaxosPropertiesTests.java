@@ -280,6 +280,8 @@ class OmniPaxosPropertiesTests {
         transport.port=70000                      | transport.port              | from 1 to 65535
         advertised-url=node-1                     | advertised-url               | absolute http or https URL
         handover.drain-timeout=-1s                | handover.drain-timeout       | must not be negative
+        handover.failback-delay=30                | handover.failback-delay      | between 1s and 7d
+        handover.failback-delay=8d                | handover.failback-delay      | between 1s and 7d
         callback.revoke-timeout=-1s               | callback.revoke-timeout      | must not be negative
         health.leaderless-after=0s                | health.leaderless-after      | at least 1ms
         health.leaderless-after=999us             | health.leaderless-after      | at least 1ms
@@ -297,6 +299,14 @@ class OmniPaxosPropertiesTests {
                 .run(context -> assertThat(analysis(context).getDescription())
                         .contains("Property: omnipaxos." + field)
                         .contains(advice));
+    }
+
+    @Test
+    void refuseFailbackWithAnElectionWithoutPriorities() {
+        threeNodes
+                .withPropertyValues("omnipaxos.handover.failback-delay=1m", "omnipaxos.election=raft")
+                .run(context -> assertThat(analysis(context).getDescription())
+                        .contains("failback-delay", "only the ballot election"));
     }
 
     @Test
