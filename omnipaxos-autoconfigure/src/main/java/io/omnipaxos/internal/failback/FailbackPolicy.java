@@ -137,7 +137,9 @@ final class FailbackPolicy {
         boolean preferred = view.healthy() && priority > view.leader().priority();
         long attempts = view.number(ATTEMPTS + priority, 0);
         long required = delay << Math.min(attempts, MAX_DOUBLINGS);
-        boolean requests = preferred && view.nanos() - healthySince >= required;
+        // The failback in progress is already counted, but does not delay its own request.
+        boolean requests =
+                preferred && view.nanos() - healthySince >= (view.request(pid) == priority ? delay : required);
         List<Long> report = new ArrayList<>();
         if (!chosen && (requests || !view.requesters().isEmpty())) {
             report.addAll(

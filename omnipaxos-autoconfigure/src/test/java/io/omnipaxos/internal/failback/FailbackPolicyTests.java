@@ -105,6 +105,17 @@ class FailbackPolicyTests {
     }
 
     @Test
+    void failbackInProgressIsNotReportedAsFailed() {
+        cluster.busy = true;
+        cluster.run(15);
+
+        cluster.records.put("attempts.10", List.of(1L));
+        cluster.run(1);
+
+        assertThat(cluster.reasons.get(3L)).contains("requests the leadership");
+    }
+
+    @Test
     void memberThatIsDownDoesNotPreventTheMove() {
         cluster.up.remove(2L);
 
