@@ -69,6 +69,8 @@ final class MessageHandler {
             // After a pause somebody else may lead already: then the election finds out who.
             if (released.takeOver() && ballot.equals(parts.paxos().promised()) && !parts.hasJustGoneOn()) {
                 takeOver.accept(ballot);
+            } else if (!released.takeOver() && ballot.equals(parts.paxos().promised())) {
+                own.yieldToSuccessor();
             }
         }
     }

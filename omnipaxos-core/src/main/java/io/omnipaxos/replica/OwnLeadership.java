@@ -134,6 +134,11 @@ final class OwnLeadership {
         }
     }
 
+    /** Delays this node's candidacy, because a higher priority or pid would win against the successor's ballot. */
+    void yieldToSuccessor() {
+        standsAgainAtTick = Math.max(standsAgainAtTick, parts.ticks() + ticksOf(2) / 5);
+    }
+
     /** Ends the cool-down early, because there is no other node that could use it. */
     void endCoolDown() {
         standsAgainAtTick = parts.ticks();
