@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A leadership that does what the test says. */
 public final class FakeLeadership implements Leadership {
 
+    public final AtomicInteger resignations = new AtomicInteger();
+
     private final ThreadLocal<Long> bound = new ThreadLocal<>();
     private final List<Thread> admittedOn = new CopyOnWriteArrayList<>();
     private final AtomicInteger open = new AtomicInteger();
@@ -133,6 +135,7 @@ public final class FakeLeadership implements Leadership {
 
     @Override
     public CompletableFuture<Boolean> resign() {
+        resignations.incrementAndGet();
         return handover;
     }
 

@@ -174,7 +174,7 @@ final class NodeActions {
     }
 
     private Begun resign() throws ActionRefusedException {
-        NodeStatus node = requireLease();
+        NodeStatus node = requireLeaderOrLimitDrain();
         return new Begun(
                 leadership
                         .resign()
@@ -183,7 +183,7 @@ final class NodeActions {
     }
 
     private Begun transfer(long successor) throws ActionRefusedException {
-        NodeStatus node = requireLease();
+        NodeStatus node = requireLeaderOrLimitDrain();
         if (successor == node.pid()) {
             throw new ActionRefusedException(
                     409, "node " + successor + " is this node, which leads already; name another one");
@@ -204,7 +204,7 @@ final class NodeActions {
                 ? ActionDescription.done(action, done)
                 : ActionDescription.refused(
                         action,
-                        "leadership was not handed over: this node had lost it or was already handing it over, or no other node could"
+                        "leadership was not handed over: this node had lost it meanwhile, or no other node could"
                                 + " take over; see its log",
                         null);
     }
@@ -254,9 +254,16 @@ final class NodeActions {
                 .orElseThrow(() -> new ActionRefusedException(503, "this node has not started yet; try again later"));
     }
 
-    /** A leader that is already draining must receive the request, which starts its drain timeout. */
-    private NodeStatus requireLease() throws ActionRefusedException {
-        return leadership.leaseRemaining().isPresent() ? requireStarted() : requireLeader();
+    /** A leader that is already draining refuses, but the request starts its drain timeout. */
+    private NodeStatus requireLeaderOrLimitDrain() throws ActionRefusedException {
+        try {
+            return requireLeader();
+        } catch (ActionRefusedException refused) {
+            if (QuietChecks.isHandingOver(leadership)) {
+                CompletableFuture<Boolean> unused = leadership.resign();
+            }
+            throw refused;
+        }
     }
 
     private NodeStatus requireLeader() throws ActionRefusedException {

@@ -59,8 +59,9 @@ class NodeActionsTests {
     void reachALeaderThatIsAlreadyDraining() {
         leadership.drain();
 
-        assertRefused(act("resign", NONE), 409, "leadership was not handed over");
-        assertRefused(act("transfer", TO_2), 409, "leadership was not handed over");
+        assertRefused(act("resign", NONE), 503, "try again later");
+        assertRefused(act("transfer", TO_2), 503, "try again later");
+        assertThat(leadership.resignations).hasValue(2);
     }
 
     @Test
