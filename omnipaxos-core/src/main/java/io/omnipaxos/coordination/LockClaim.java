@@ -1,5 +1,6 @@
 package io.omnipaxos.coordination;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.internal.tenure.SessionBound;
 import io.omnipaxos.leadership.Admission;
@@ -573,7 +574,7 @@ final class LockClaim implements FencedLock, SessionBound {
 
     @Override
     public void close() {
-        releaseOnce().join();
+        ClusterWaits.confirm(releaseOnce());
     }
 
     /** Returns a future that is completed under the monitor. */

@@ -1,5 +1,6 @@
 package io.omnipaxos.coordination;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.service.LockEntry;
 import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.internal.tenure.Orphans;
@@ -179,6 +180,7 @@ final class Locks implements FencedLocks, Orphans {
             throw new IllegalArgumentException("The key of a lock must have 1 to " + settings.maxKeyLength()
                     + " characters, but has " + key.length());
         }
+        boolean refused = blocking && ClusterWaits.isRefused();
         synchronized (monitor) {
             Attachment current = attachment;
             if (current == null) {
@@ -187,7 +189,7 @@ final class Locks implements FencedLocks, Orphans {
             if (slots.lacksTable()) {
                 return CompletableFuture.failedFuture(unavailable(key, NO_TABLE, null));
             }
-            String exceeded = exceededLimit(current, key);
+            String exceeded = refused ? ClusterWaits.REASON : exceededLimit(current, key);
             if (exceeded != null) {
                 return CompletableFuture.failedFuture(new LockException(
                         LockException.Reason.LIMIT, "Lock '" + key + "' was refused: " + exceeded, null));

@@ -1,5 +1,6 @@
 package io.omnipaxos.lock;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import java.time.Duration;
@@ -91,6 +92,6 @@ public interface FencedLock extends AutoCloseable {
     /** Releases the lock and waits for the result of {@link #release()}, at most for the append timeout. */
     @Override
     default void close() {
-        release().join();
+        ClusterWaits.confirm(release());
     }
 }

@@ -1,5 +1,6 @@
 package io.omnipaxos.lock;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -44,6 +45,10 @@ public interface FencedLocks {
     default Optional<FencedLock> tryLock(String key, Duration timeout, Instant keepUntil) throws InterruptedException {
         CompletableFuture<Optional<FencedLock>> result = acquire(key, timeout, keepUntil);
         try {
+            if (ClusterWaits.refusesGet(result) && result.cancel(false)) {
+                throw new LockException(
+                        LockException.Reason.LIMIT, "Lock '" + key + "' was refused: " + ClusterWaits.REASON, null);
+            }
             return result.get();
         } catch (InterruptedException interrupted) {
             if (!result.cancel(false)) {

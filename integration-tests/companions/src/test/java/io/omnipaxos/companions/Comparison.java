@@ -15,8 +15,11 @@ final class Comparison {
     static final String STARTER = "omnipaxos-spring-boot-starter";
 
     /** What the starter adds that is not of its own types. */
-    private static final Set<String> OURS =
-            Set.of("health omnipaxos", "bean omniPaxosPeerFilter", "bean omniPaxosPeerServlet");
+    private static final Set<String> OURS = Set.of(
+            "health omnipaxos",
+            "bean omniPaxosPeerFilter",
+            "bean omniPaxosPeerServlet",
+            "bean omniPaxosRequestThreadsFilter");
 
     private Comparison() {}
 

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import java.time.Duration;
@@ -20,11 +21,11 @@ public final class Suspensions {
 
     private Suspensions() {}
 
-    /** Returns the state once it is decided, the limit has passed or the thread is interrupted. */
+    /** Returns the state once it is decided, the limit has passed or the thread is interrupted or needed for the peers. */
     public static LeaseState await(Supplier<LeaseState> states) {
         Timer timer = new Timer(System.nanoTime());
         LeaseState state = states.get();
-        while (mustWait(state, timer) && !Thread.currentThread().isInterrupted()) {
+        while (mustWait(state, timer) && !Thread.currentThread().isInterrupted() && !ClusterWaits.mustAbort()) {
             LockSupport.parkNanos(POLL_NANOS);
             state = states.get();
         }

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.once;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
@@ -246,6 +247,13 @@ public final class RunOnceRunner implements RunOnceTasks, Lifecycle, Phased, Aut
                     if (patience.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0 || context.isClosed()) {
                         waitedInVain |= !patience.isZero();
                         throw unavailable(id, "the cluster is unavailable: " + failure.getMessage(), failure);
+                    }
+                    if (ClusterWaits.isRefused()) {
+                        // Not UNAVAILABLE, after which the call could return as if another node had the work.
+                        throw new LockException(
+                                LockException.Reason.LIMIT,
+                                "Run-once work " + IdLogger.quoted(id) + " did not run: " + ClusterWaits.REASON,
+                                failure);
                     }
                     if (!reported) {
                         LOGGER.warn(

@@ -2,12 +2,14 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.tls.SharedPortCertificates;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
+import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.transport.FrameHandler;
 import io.omnipaxos.spring.transport.PeerFilter;
 import io.omnipaxos.spring.transport.PeerSecurity;
 import io.omnipaxos.spring.transport.PeerServlet;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -15,10 +17,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Answers peers on the application's own port, unless there is one for them alone. */
 @AutoConfiguration
@@ -37,6 +41,15 @@ class SharedPortConfiguration {
                 new FilterRegistrationBean<>(new PeerFilter(path, omniPaxosTransportFactory::endpoint));
         registration.addUrlPatterns(path + "/*");
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+        return registration;
+    }
+
+    @Bean
+    FilterRegistrationBean<RequestThreadsFilter> omniPaxosRequestThreadsFilter(
+            ApplicationContext context, ObjectProvider<RestartableNode> omniPaxosNode) {
+        FilterRegistrationBean<RequestThreadsFilter> registration = new FilterRegistrationBean<>(
+                new RequestThreadsFilter(context, SingletonSupplier.of(omniPaxosNode::getObject)::obtain));
+        registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
         return registration;
     }
 

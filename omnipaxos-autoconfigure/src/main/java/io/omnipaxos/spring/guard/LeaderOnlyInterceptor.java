@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.fencing.JobRun;
 import io.omnipaxos.internal.fencing.Suspensions;
@@ -127,6 +128,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         String name = placeholders.apply(rules.of(invocation).name(invocation.getMethod()));
         Leadership current = leaderships.get(name);
         warnIfCalledByKey(invocation);
+        int abortedWaits = ClusterWaits.aborted();
         Admission admission;
         try {
             admission = Objects.requireNonNull(
@@ -134,6 +136,11 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                     "the Leadership bean returned null instead of an admission, as a mock does; use"
                             + " @AutoConfigureTestLeadership of the test kit instead");
         } catch (NotLeaderException refused) {
+            if (ClusterWaits.aborted() > abortedWaits) {
+                // Never skipped, because it might have run after the full wait.
+                calls.get().add(Outcome.REJECTED);
+                throw new NotLeaderException(describe(invocation) + " did not run: " + ClusterWaits.REASON, null);
+            }
             return refuse(
                     invocation,
                     refused,

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.integration;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -133,8 +134,16 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
         }
 
         private boolean acquireUninterruptibly(Duration timeout) {
+            if (reenter()) {
+                return true;
+            }
+            CompletableFuture<Optional<FencedLock>> request = locks.acquire(key, timeout);
+            if (ClusterWaits.refusesJoin(request) && request.cancel(false)) {
+                throw new LockException(
+                        LockException.Reason.LIMIT, this + " was refused: " + ClusterWaits.REASON, null);
+            }
             try {
-                return reenter() || hold(locks.acquire(key, timeout).join());
+                return hold(request.join());
             } catch (CompletionException failure) {
                 throw failure.getCause() instanceof LockException cause
                         ? new LockException(cause.reason(), String.valueOf(cause.getMessage()), cause)

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.node;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,7 +64,7 @@ final class FirstLeader {
         if (Thread.currentThread() == starting) {
             return;
         }
-        while (awaited && !led.contains(name)) {
+        while (awaited && !led.contains(name) && !ClusterWaits.mustAbort()) {
             if (isKnown.getAsBoolean() || System.nanoTime() - begin > patience.toNanos()) {
                 led.add(name);
                 return;

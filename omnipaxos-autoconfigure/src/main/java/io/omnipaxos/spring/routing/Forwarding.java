@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.routing;
 
 import io.omnipaxos.http.client.StreamingExchange;
+import io.omnipaxos.internal.concurrent.RequestThreads;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -17,7 +18,9 @@ final class Forwarding {
     private final Duration limit;
     private @Nullable StreamingExchange connection;
     private @Nullable ScheduledFuture<?> end;
+    private @Nullable ScheduledFuture<?> threadCheck;
     private volatile boolean late;
+    private volatile boolean abandoned;
 
     Forwarding(ScheduledExecutorService watch, Duration limit) {
         this.watch = watch;
@@ -25,9 +28,34 @@ final class Forwarding {
     }
 
     /** There is a connection, and the request goes out now. */
-    void begin(StreamingExchange open) {
+    synchronized void begin(StreamingExchange open) {
         connection = open;
         awaitLeader();
+        RequestThreads.Request request = RequestThreads.current();
+        if (request != null) {
+            threadCheck = watch.scheduleWithFixedDelay(
+                    () -> abortIfExhausted(request), request.pollNanos(), request.pollNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private synchronized void abortIfExhausted(RequestThreads.Request request) {
+        if (threadCheck != null && request.isServerExhausted()) {
+            abandoned = true;
+            abort();
+        }
+    }
+
+    /** Must precede the next use of the connection. */
+    synchronized void finish() {
+        if (threadCheck != null) {
+            threadCheck.cancel(false);
+            threadCheck = null;
+        }
+    }
+
+    /** Returns whether the exchange was aborted to free its thread for the peers. */
+    boolean isAbandoned() {
+        return abandoned;
     }
 
     /** From now on it is up to the leader, within the limit. */

@@ -123,6 +123,7 @@ public final class RequestForwarder implements AutoCloseable {
             try {
                 exchange(outgoing, body, forwarding, connection);
             } finally {
+                forwarding.finish();
                 connections.giveBack(connection);
             }
         }
@@ -194,14 +195,15 @@ public final class RequestForwarder implements AutoCloseable {
             long pid = leader.leader().pid();
             LOG.warn("The leader, node {} at {}, did not respond to a forwarded request", pid, leader.base(), failure);
             boolean late = forwarding.isLate() || failure instanceof SocketTimeoutException;
+            String event = late
+                    ? "did not respond within " + settings.responseTimeout.toMillis() + "ms"
+                    : "closed the connection or sent an invalid HTTP response";
             ProblemAnswer.write(
                     request,
                     response,
-                    late ? HttpStatus.GATEWAY_TIMEOUT : HttpStatus.BAD_GATEWAY,
+                    late || forwarding.isAbandoned() ? HttpStatus.GATEWAY_TIMEOUT : HttpStatus.BAD_GATEWAY,
                     "the request was sent to the leader, node " + pid + ", which "
-                            + (late
-                                    ? "did not respond within " + settings.responseTimeout.toMillis() + "ms"
-                                    : "closed the connection or sent an invalid HTTP response")
+                            + (forwarding.isAbandoned() ? "was lost while this node had no threads to spare" : event)
                             + "; whether it was carried out is not known");
         }
 

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.shedlock;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
@@ -118,8 +119,7 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
         protected void doUnlock() {
             // Also frees the key after a lost session, but has no effect on a later holder.
             Duration atLeast = lockConfiguration.getLockAtLeastFor();
-            lock.keepUntil(atLeast.isZero() ? Instant.EPOCH : since.plus(atLeast))
-                    .join();
+            ClusterWaits.confirm(lock.keepUntil(atLeast.isZero() ? Instant.EPOCH : since.plus(atLeast)));
             lock.close();
         }
 
@@ -132,8 +132,7 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
             }
             HeldLock next = new HeldLock(lock, extended);
             if (lock.releaseAfter(extended.getLockAtMostFor())
-                    && lock.keepUntil(next.since.plus(extended.getLockAtMostFor()))
-                            .join()) {
+                    && ClusterWaits.confirm(lock.keepUntil(next.since.plus(extended.getLockAtMostFor())))) {
                 return Optional.of(next);
             }
             if (lock.releaseAfter(remaining())) {

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.state;
 
 import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
@@ -61,7 +62,8 @@ final class MapCalls {
         if (lacksToken()) {
             throw noToken(command);
         }
-        return await(command.map(), () -> propose(command).orElseGet(() -> proposeAfterBarrier(command)));
+        return await(
+                command.map(), Outcome.UNKNOWN, () -> propose(command).orElseGet(() -> proposeAfterBarrier(command)));
     }
 
     private boolean lacksToken() {
@@ -113,20 +115,26 @@ final class MapCalls {
 
     /** Waits until what was acknowledged before is applied here. */
     void barrier(String map) {
-        await(map, log::readBarrier);
+        await(map, Outcome.OVERLOADED, log::readBarrier);
     }
 
     CompletableFuture<Long> barrierAsync() {
         return inCallersContext(log.readBarrier());
     }
 
-    private <T> T await(String map, Supplier<CompletableFuture<T>> call) {
+    /** @param ifAbandoned the outcome of a call that was sent, if its thread may not wait for it any longer */
+    private <T> T await(String map, Outcome ifAbandoned, Supplier<CompletableFuture<T>> call) {
         if (machine.isApplyThread()) {
             throw new IllegalStateException("This thread applies the log, and map '" + map
                     + "' would wait for it forever: use the Async methods here");
         }
+        if (ClusterWaits.isRefused()) {
+            throw failed(map, Outcome.OVERLOADED, ClusterWaits.REASON, new ClusterWaits.RefusedException());
+        }
         try {
-            return call.get().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return ClusterWaits.get(call.get(), TimeUnit.NANOSECONDS.convert(timeout));
+        } catch (ClusterWaits.RefusedException refused) {
+            throw failed(map, ifAbandoned, ClusterWaits.REASON, refused);
         } catch (ExecutionException failure) {
             RuntimeException cause = unwrapped(map, failure.getCause());
             boolean isStale =

@@ -1,8 +1,10 @@
 package io.omnipaxos.spring.web;
 
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.lock.LockException;
+import io.omnipaxos.node.AppendException;
 import io.omnipaxos.spring.LockTakenException;
 import io.omnipaxos.spring.node.AdvertisedUrls;
 import java.net.URI;
@@ -50,6 +52,12 @@ final class NotLeaderAnswer {
         if (failure instanceof LockTakenException) {
             return new Refused(
                     LockTakenException.class, HttpStatus.CONFLICT, "Another operation holds the lock", Map.of());
+        }
+        if (failure instanceof AppendException append
+                && append.outcome() == AppendException.Outcome.OVERLOADED
+                && append.getCause() instanceof ClusterWaits.RefusedException) {
+            return new Refused(
+                    AppendException.class, HttpStatus.SERVICE_UNAVAILABLE, "The map is unavailable", Map.of());
         }
         return failure instanceof LockException
                 ? new Refused(LockException.class, HttpStatus.SERVICE_UNAVAILABLE, "The lock is unavailable", Map.of())

@@ -214,6 +214,7 @@ class BeanTableTests {
         TABLE.put("LeaderOnlyConfiguration.omniPaxosNothingToRoute", EnumSet.of(Situation.NO_WEB));
         TABLE.put("SharedPortConfiguration.omniPaxosPeerFilter", SHARED_PORT);
         TABLE.put("SharedPortConfiguration.omniPaxosPeerServlet", SHARED_PORT);
+        TABLE.put("SharedPortConfiguration.omniPaxosRequestThreadsFilter", SHARED_PORT);
         TABLE.put(
                 "EmbeddedServerConfiguration.omniPaxosSharedPortCertificates",
                 without(SHARED_PORT, Situation.IN_A_SERVLET_CONTAINER));
@@ -422,6 +423,7 @@ class BeanTableTests {
                         "OmniPaxosMvcAutoConfiguration.omniPaxosWebMvcConfigurer",
                         "SharedPortConfiguration.omniPaxosPeerFilter",
                         "SharedPortConfiguration.omniPaxosPeerServlet",
+                        "SharedPortConfiguration.omniPaxosRequestThreadsFilter",
                         "TransportConfiguration.omniPaxosHttpTransportSettings",
                         "TransportConfiguration.omniPaxosPeerSecurity");
     }

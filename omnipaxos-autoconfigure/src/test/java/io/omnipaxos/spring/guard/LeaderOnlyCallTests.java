@@ -8,6 +8,7 @@ import static org.mockito.Mockito.mock;
 
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.spring.BusyServer;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
@@ -41,6 +42,21 @@ class LeaderOnlyCallTests {
         run(work -> assertThat(work.token()).isEqualTo(42));
 
         assertThat(leadership.openAdmissions()).isZero();
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void aNestedCallThatMayNotAwaitTheResumptionIsNotSkipped() {
+        run(work -> {
+            try (var admission = leadership.lead(42).admit();
+                    var scope = admission.bind()) {
+                leadership.suspend(100, () -> leadership.lead(42));
+
+                assertThat(BusyServer.failureOf(() -> true, work::skipped))
+                        .isInstanceOf(NotLeaderException.class)
+                        .hasMessageContaining("omnipaxos.transport.port");
+            }
+        });
     }
 
     @Test

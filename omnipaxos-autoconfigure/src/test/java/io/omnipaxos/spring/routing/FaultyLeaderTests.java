@@ -14,6 +14,7 @@ import static org.awaitility.Awaitility.await;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.http.Fault;
 import com.github.tomakehurst.wiremock.junit5.WireMockExtension;
+import io.omnipaxos.spring.BusyServer;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls.Outcome;
@@ -38,6 +39,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.ResponseEntity;
 import org.springframework.mock.web.DelegatingServletInputStream;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -114,6 +118,26 @@ class FaultyLeaderTests {
         assertThat(answer.body())
                 .contains("node 2 leads, but no connection to it could be made; nothing was sent", "\"pid\":2");
         assertThat(count(Outcome.REJECTED)).isEqualTo(rejected + 1);
+    }
+
+    @Test
+    void aRequestWhoseThreadThePeersNeedHasAnUnknownOutcome() throws Exception {
+        ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        open.add(silent);
+        follower.follow(2, URI.create("http://127.0.0.1:" + silent.getLocalPort()));
+        var leader = follower.bean(LeaderAddress.class).elsewhere();
+        var response = new MockHttpServletResponse();
+        var forwarder = new RequestForwarder(
+                new RequestForwarder.Settings(1, Duration.ofMinutes(1), Duration.ofMinutes(1), 1), () -> null);
+        open.add(forwarder);
+
+        assertThat(BusyServer.failureOf(
+                        () -> true,
+                        () -> forwarder.forward(new MockHttpServletRequest("GET", "/work"), response, leader, "/work")))
+                .isNull();
+
+        assertThat(response.getStatus()).isEqualTo(504);
+        assertThat(response.getContentAsString()).contains("no threads to spare", "is not known");
     }
 
     @Test

@@ -66,7 +66,18 @@ final class LeaderlessWatch {
             return null;
         }
         told = reason;
-        return "node " + pid + " has known no leader for " + leaderless.toMillis() + " ms: " + reason;
+        return "node " + pid + " has known no leader for " + leaderless.toMillis() + " ms: " + reason
+                + advice(connections.get());
+    }
+
+    /** Not part of the reason, because the errors of a busy peer alternate. */
+    private static String advice(Map<Long, PeerConnection> connections) {
+        boolean timesOut = connections.values().stream()
+                .map(peer -> String.valueOf(peer.error()))
+                .anyMatch(error -> error.startsWith("timed out") || error.startsWith("no connection in time"));
+        return timesOut
+                ? ". If the peers use the application's port, its request threads may all be busy: set omnipaxos.transport.port"
+                : "";
     }
 
     private String reason(

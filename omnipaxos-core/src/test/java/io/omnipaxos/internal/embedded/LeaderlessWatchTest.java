@@ -33,6 +33,14 @@ class LeaderlessWatchTest {
     }
 
     @Test
+    void namesThePeerPortIfAPeerTimesOut() {
+        var busy = Map.of(2L, new PeerConnection(false, LONG, null, "timed out after 250 ms: http://node-2"));
+        assertThat(watch.news(Duration.ZERO, STANDS, THREE, Map::of)).isNull();
+
+        assertThat(watch.news(LONG, STANDS, THREE, () -> busy)).endsWith("set omnipaxos.transport.port");
+    }
+
+    @Test
     void givesThemTimeToElectOneOnceEnoughAreThere() {
         assertThat(watch.news(Duration.ZERO, STANDS, THREE, Map::of)).isNull();
 

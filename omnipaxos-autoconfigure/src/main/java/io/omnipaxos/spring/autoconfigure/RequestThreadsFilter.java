@@ -1,0 +1,79 @@
+package io.omnipaxos.spring.autoconfigure;
+
+import io.omnipaxos.internal.concurrent.RequestThreads;
+import io.omnipaxos.spring.node.RestartableNode;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Registers the application's requests with {@link RequestThreads}. It refuses none itself. */
+final class RequestThreadsFilter implements Filter {
+
+    /** By name, because the servers are optional, and Spring Boot 3 and 4 have their adapters in different packages. */
+    private static final List<String> POOL_SIZE_GETTERS = List.of(
+            "getWebServer.getTomcat.getConnector.getProtocolHandler.getExecutor.getMaximumPoolSize",
+            "getWebServer.getTomcat.getConnector.getProtocolHandler.getExecutor.getMaxThreads",
+            "getWebServer.getServer.getThreadPool.getMaxAvailableThreads");
+
+    private static final int USUAL_MAX_THREADS = 200;
+
+    private final SingletonSupplier<RequestThreads> threads;
+
+    RequestThreadsFilter(ApplicationContext context, Supplier<RestartableNode> node) {
+        this.threads = SingletonSupplier.of(
+                () -> new RequestThreads(maxThreads(context), () -> isCutOff(node.get()), System::nanoTime));
+    }
+
+    @Override
+    @SuppressWarnings("try")
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        boolean isVirtual = Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread");
+        boolean counts = !isVirtual && RequestThreads.current() == null;
+        try (RequestThreads.Request entered = counts ? threads.obtain().enter() : null) {
+            chain.doFilter(request, response);
+        }
+    }
+
+    /** A node that reaches all its peers needs no threads: it receives their messages with their responses. */
+    private static boolean isCutOff(RestartableNode node) {
+        return node.leadership().leader().isEmpty()
+                && node.status().stream()
+                        .flatMap(status -> status.peers().stream())
+                        .anyMatch(peer -> !peer.reachable());
+    }
+
+    /** The pool itself also reflects customizers, and the threads that Jetty takes for its connectors. */
+    static int maxThreads(ApplicationContext context) {
+        Binder binder = Binder.get(context.getEnvironment());
+        return POOL_SIZE_GETTERS.stream()
+                .map(getters -> read(context, getters))
+                .filter(size -> size > 0)
+                .findFirst()
+                .orElseGet(() -> binder.bind("server.tomcat.threads.max", Integer.class)
+                        .orElseGet(() -> binder.bind("server.jetty.threads.max", Integer.class)
+                                .orElse(USUAL_MAX_THREADS)));
+    }
+
+    private static int read(Object root, String getters) {
+        try {
+            Object value = root;
+            for (String getter : getters.split("\\.", -1)) {
+                value = value == null
+                        ? null
+                        : value.getClass().getMethod(getter).invoke(value);
+            }
+            return value instanceof Integer size ? size : 0;
+        } catch (ReflectiveOperationException | LinkageError otherServer) {
+            return 0;
+        }
+    }
+}
