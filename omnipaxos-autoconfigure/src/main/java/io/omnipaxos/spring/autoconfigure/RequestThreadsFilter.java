@@ -1,6 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.internal.concurrent.RequestThreads;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.node.RestartableNode;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -8,6 +11,7 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -27,9 +31,9 @@ final class RequestThreadsFilter implements Filter {
 
     private final SingletonSupplier<RequestThreads> threads;
 
-    RequestThreadsFilter(ApplicationContext context, Supplier<RestartableNode> node) {
+    RequestThreadsFilter(ApplicationContext context, Supplier<RestartableNode> node, Supplier<Duration> lease) {
         this.threads = SingletonSupplier.of(
-                () -> new RequestThreads(maxThreads(context), () -> isCutOff(node.get()), System::nanoTime));
+                () -> new RequestThreads(maxThreads(context), () -> node.get().status().filter(status -> isCutOff(status, lease.get())).isPresent(), System::nanoTime));
     }
 
     @Override
@@ -43,12 +47,21 @@ final class RequestThreadsFilter implements Filter {
         }
     }
 
-    /** A node that reaches all its peers needs no threads: it receives their messages with their responses. */
-    private static boolean isCutOff(RestartableNode node) {
-        return node.leadership().leader().isEmpty()
-                && node.status().stream()
-                        .flatMap(status -> status.peers().stream())
-                        .anyMatch(peer -> !peer.reachable());
+    /**
+     * A node that reaches all its peers needs no threads: it receives their messages with their responses. An extended lease keeps
+     * the leader known while its heartbeats are starved, so silence for an ordinary lease counts too.
+     */
+    static boolean isCutOff(NodeStatus status, Duration lease) {
+        Leader leader = status.leader();
+        if (leader == null) {
+            return status.peers().stream().anyMatch(peer -> !peer.reachable());
+        }
+        List<Long> silent = status.peers().stream()
+                .filter(peer -> peer.lastContact() == null || peer.lastContact().compareTo(lease) > 0)
+                .map(NodeStatus.PeerStatus::pid)
+                .toList();
+        Quorums quorums = status.configuration().quorums();
+        return leader.pid() == status.pid() ? quorums.nodes() - silent.size() < quorums.write() : silent.contains(leader.pid());
     }
 
     /** The pool itself also reflects customizers, and the threads that Jetty takes for its connectors. */

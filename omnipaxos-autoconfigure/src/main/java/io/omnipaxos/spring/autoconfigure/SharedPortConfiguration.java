@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.tls.SharedPortCertificates;
+import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.transport.FrameHandler;
@@ -46,9 +47,9 @@ class SharedPortConfiguration {
 
     @Bean
     FilterRegistrationBean<RequestThreadsFilter> omniPaxosRequestThreadsFilter(
-            ApplicationContext context, ObjectProvider<RestartableNode> omniPaxosNode) {
+            ApplicationContext context, ObjectProvider<RestartableNode> omniPaxosNode, ObjectProvider<NodeSettings> omniPaxosNodeSettings) {
         FilterRegistrationBean<RequestThreadsFilter> registration = new FilterRegistrationBean<>(
-                new RequestThreadsFilter(context, SingletonSupplier.of(omniPaxosNode::getObject)::obtain));
+                new RequestThreadsFilter(context, SingletonSupplier.of(omniPaxosNode::getObject)::obtain, SingletonSupplier.of(() -> omniPaxosNodeSettings.getObject().leaseDuration())::obtain));
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
         return registration;
     }

@@ -2,11 +2,18 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.BDDMockito.given;
+import static org.mockito.Mockito.mock;
 
+import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
+import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.BusyServer;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.RunOnce;
@@ -30,6 +37,8 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.apache.coyote.AbstractProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.assertj.AssertableWebApplicationContext;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -81,6 +90,22 @@ class RequestThreadsTests {
                         assertThat(response.headers().firstValue("Retry-After")).hasValue("1");
                     }));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 100, 600, false", "1, 600, 600, true", "2, 100, 600, false", "2, 600, 100, true"})
+    void aKnownLeaderWhoseHeartbeatsAreMissingCountsAsLost(long leader, long silenceOf2, long silenceOf3, boolean cutOff) {
+        NodeStatus status = mock();
+        given(status.pid()).willReturn(1L);
+        given(status.leader()).willReturn(new Leader(leader, new Ballot(1, 1, 0, leader)));
+        given(status.configuration()).willReturn(new ClusterConfiguration(1, List.of(1L, 2L, 3L), Quorums.majority(3)));
+        given(status.peers()).willReturn(List.of(silentFor(2, silenceOf2), silentFor(3, silenceOf3)));
+
+        assertThat(RequestThreadsFilter.isCutOff(status, Duration.ofMillis(500))).isEqualTo(cutOff);
+    }
+
+    private static NodeStatus.PeerStatus silentFor(long pid, long millis) {
+        return new NodeStatus.PeerStatus(pid, true, Duration.ofMillis(millis), null, null, null, null);
     }
 
     @Test
