@@ -45,9 +45,9 @@ class ArchitectureTest {
 
     /** From left to right. A package may use those of the sets before its own, and its own subpackages. */
     private static final List<Set<String>> ORDER = List.of(
-            Set.of("internal.prose", "internal.workload"),
+            Set.of("internal.prose"),
             Set.of("backup", "cbor", "cluster", "internal.concurrent", "internal.version"),
-            Set.of("internal.directory"),
+            Set.of("internal.directory", "internal.workload"),
             Set.of("log"),
             Set.of("message"),
             Set.of("wire"),

@@ -43,6 +43,7 @@ final class IdentityGate {
 
     private final ReplicaSettings settings;
     private final BootstrapRules rules;
+private final boolean fromPeers;
     private final UUID storage;
     private final EffectsBuilder effects;
     private final ReplicaLog log;
@@ -62,8 +63,7 @@ final class IdentityGate {
 
     IdentityGate(
             ReplicaSettings settings,
-            BootstrapRules rules,
-            UUID storage,
+            BootstrapRules rules, boolean fromPeers, UUID storage,
             StoredIdentity stored,
             ClusterConfiguration configuration,
             EffectsBuilder effects,
@@ -72,14 +72,15 @@ final class IdentityGate {
             Owner owner) {
         this.settings = settings;
         this.rules = rules;
+this.fromPeers = fromPeers;
         this.storage = storage;
         this.stored = stored;
         this.effects = effects;
         this.log = log;
         this.time = time;
         this.owner = owner;
-        this.joinRules = new JoinRules(settings, rules, storage);
-        this.peers = new PeerClusters(settings, rules);
+        this.joinRules = new JoinRules(settings, rules, fromPeers, storage);
+        this.peers = new PeerClusters(settings, rules, fromPeers);
         this.bootstrapOrigin = Origins.beforeBootstrap(configuration, rules.backup());
         ClusterIdentity identity = stored.identity();
         // An earlier release may have decided the first entry, so settle() looks at it once.
@@ -351,8 +352,9 @@ final class IdentityGate {
 
     private Clearance evaluate(ClusterConfiguration configuration) {
         boolean discovering = time.ticks() < rules.discoveryTicks();
-        return origin == bootstrapOrigin && log.decidedIndex() == 0
-                ? peers.beforeBootstrap(configuration, discovering && log.acceptedIndex() == 0)
+        // Peers that may have been edited for a running cluster create a new one only after all of them have responded.
+return origin == bootstrapOrigin && log.decidedIndex() == 0
+                ? peers.beforeBootstrap(configuration, (discovering || fromPeers) && log.acceptedIndex() == 0)
                 : peers.inCluster(stored, configuration, log.decidedIndex(), discovering);
     }
 }

@@ -19,9 +19,11 @@ final class JoinRules {
     private final long pid;
     private final UUID storage;
     private final boolean mayBootstrap;
+private final boolean describesChange;
 
-    JoinRules(ReplicaSettings settings, BootstrapRules rules, UUID storage) {
-        this.mayBootstrap = rules.allowed();
+    JoinRules(ReplicaSettings settings, BootstrapRules rules, boolean fromPeers, UUID storage) {
+this.describesChange = fromPeers && settings.configuration().id() > 1;
+this.mayBootstrap = rules.allowed() && !describesChange;
         this.settings = settings;
         this.pid = settings.pid();
         this.storage = storage;
@@ -58,7 +60,7 @@ final class JoinRules {
             return inLaterConfiguration(own, other);
         }
         // Ballots of a lower configuration id cannot be mistaken for those of the cluster.
-        return isConfiguredFor(other)
+        return describesChange || isConfiguredFor(other)
                 ? inInitialConfiguration(own, hasAccepted && ours.id() == theirs.id(), other)
                 : null;
     }

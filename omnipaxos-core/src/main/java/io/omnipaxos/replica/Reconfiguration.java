@@ -35,6 +35,9 @@ final class Reconfiguration {
     private @Nullable ClusterConfiguration wanted;
     private boolean asked;
 
+/** Whether the change comes from the nodes' properties. It then lasts only while they agree. */
+private boolean configured;
+
     /** Whether the change was ready, but had to wait for running work. */
     private boolean deferred;
 
@@ -69,7 +72,8 @@ final class Reconfiguration {
         ClusterConfiguration present = parts.configuration();
         if (!own.leads()) {
             refuse("this node does not lead");
-        } else if (wanted != null && ending && !appended && (deferred || !asked) && next.matches(wanted)) {
+        } else if (wanted != null && ending && !appended && (deferred || !asked) && canReplace(wanted, next)) {
+configured = false;
             wanted = next;
             asked = true;
             parts.workload().stopWaiting();
@@ -85,7 +89,12 @@ final class Reconfiguration {
         }
     }
 
-    /**
+    /** The drain has begun, so there is no time to wait for other nodes. */
+private boolean canReplace(ClusterConfiguration draining, ClusterConfiguration next) {
+return next.matches(draining) || (configured && next.id() == draining.id() && whatIsMissing(next) == null);
+}
+
+/**
      * A node fetches the log.
      *
      * @param configurationId the one that it is in, in which it takes no part if it names its storage
@@ -122,7 +131,8 @@ final class Reconfiguration {
         List<Long> peers = parts.settings().configuration().peersOf(parts.pid());
         return present.initial()
                 && present.nodes().size() == 1
-                && !peers.isEmpty()
+                && !parts.workload().reconfiguresFromPeers()
+&& !peers.isEmpty()
                 && peers.stream().allMatch(this::hasCaughtUp);
     }
 
@@ -140,7 +150,26 @@ final class Reconfiguration {
 
     void tick() {
         candidates.values().removeIf(candidate -> parts.ticks() - candidate.heardAtTick > patienceTicks());
-    }
+ClusterConfiguration agreed = parts.workload().agreedConfiguration();
+if (agreed != null && mayBegin() && isReady(agreed)) {
+begin(agreed, false);
+configured = true;
+}
+}
+
+private boolean mayBegin() {
+return own.leads() && !own.isEnding() && wanted == null && parts.log().stopSign() == null;
+}
+
+/** A configured change needs all of its nodes, and lets a readmission go first. */
+private boolean isReady(ClusterConfiguration next) {
+return isAgreed(next) && whatIsMissing(next) == null
+&& parts.peers().stream().allMatch(pid -> next.contains(pid) ? own.isInStep(pid) : !hasCaughtUp(pid));
+}
+
+private boolean isAgreed(ClusterConfiguration next) {
+return next.id() == parts.configuration().id() + 1 && next.equals(parts.workload().agreedConfiguration()) && candidates.keySet().containsAll(joining(next));
+}
 
     /** After each input: goes on as the facts allow. */
     void settle() {
@@ -155,13 +184,15 @@ final class Reconfiguration {
             }
         } else if (!own.leads()) {
             giveUp("leadership was lost before the change was decided upon; nothing was changed");
-        } else if (!ending && own.isEnding()) {
+        } else if (!ending && configured && (own.isEnding() || !isReady(next))) {
+giveUp("the configured change is no longer ready");
+} else if (!ending && own.isEnding()) {
             // Without this node, the others may need the vote that is being admitted.
             ending = deferred && !asked && !stands.getAsBoolean() && whatIsMissing(next) == null;
             if (!ending) {
                 giveUp("leadership is being given up; nothing was changed");
             }
-        } else if (!ending && deferred && !asked && next.nodes().stream().allMatch(pid -> applicant(pid) == null)) {
+        } else if (!ending && deferred && !asked && !configured && next.nodes().stream().allMatch(pid -> applicant(pid) == null)) {
             giveUp("no node asks to be admitted any more");
         } else if (!ending) {
             String missing = whatIsMissing(next);
@@ -188,7 +219,7 @@ final class Reconfiguration {
         long staying =
                 voters.stream().filter(pid -> !parts.workload().isStopping(pid)).count();
         Quorums quorums = parts.configuration().quorums();
-        return staying < voters.size() && staying + 1 < Math.max(quorums.read(), quorums.write());
+        return !configured && staying < voters.size() && staying + 1 < Math.max(quorums.read(), quorums.write());
     }
 
     /** All work has ended: takes the last entry of this configuration, null if none is wanted. */
@@ -198,7 +229,16 @@ final class Reconfiguration {
         if (next == null || !ending || appended) {
             return null;
         }
-        appended = true;
+        if (configured && !isAgreed(next)) {
+giveUp("the agreement ended during the drain");
+return null;
+}
+if (asked) {
+// Properties whose id was too high must not become valid, and undo this change.
+long id = Math.max(next.id(), parts.workload().highestConfiguredId());
+next = new ClusterConfiguration(id, next.nodes(), next.quorums(), next.addresses());
+}
+appended = true;
         return new StopSign(next.with(storages(next)), firstLeader(next));
     }
 
@@ -232,7 +272,7 @@ final class Reconfiguration {
     private void beginUnrequested(ClusterConfiguration voters) {
         ClusterConfiguration present = parts.configuration();
         boolean pause = parts.ticks() - readmittedAtTick > patienceTicks();
-        if (own.leads() && !own.isEnding() && wanted == null && parts.log().stopSign() == null && pause) {
+        if (mayBegin() && pause) {
             readmittedAtTick = parts.ticks();
             begin(
                     new ClusterConfiguration(present.id() + 1, voters.nodes(), voters.quorums(), voters.addresses()),
@@ -243,6 +283,7 @@ final class Reconfiguration {
     private void begin(ClusterConfiguration next, boolean onRequest) {
         wanted = next;
         asked = onRequest;
+configured = false;
         deferred = false;
         ending = false;
         appended = false;

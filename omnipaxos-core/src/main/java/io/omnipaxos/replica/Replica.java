@@ -1,5 +1,6 @@
 package io.omnipaxos.replica;
 
+import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
@@ -95,7 +96,8 @@ public final class Replica {
         this.identity = identity;
         this.stored = stored;
         this.elections = elections;
-        Membership membership = membership(settings, state);
+        boolean fromPeers = Workload.of(elections).reconfiguresFromPeers();
+Membership membership = membership(settings, state, fromPeers);
         long configurationId = membership.configuration().id();
         this.effects = new EffectsBuilder(settings.clusterId(), configurationId, settings.pid());
         this.log = new ReplicaLog(state, stored, configurationId, effects);
@@ -105,7 +107,7 @@ public final class Replica {
         this.comparison = new Comparison(settings, effects);
         this.cluster = new IdentityGate(
                 settings,
-                bootstrap,
+                bootstrap, fromPeers,
                 identity,
                 StoredIdentity.of(state.membership()),
                 membership.configuration(),
@@ -124,8 +126,12 @@ public final class Replica {
     }
 
     /** The settings apply until the storage belongs to a cluster, so a wrong initial configuration can be corrected. */
-    private static Membership membership(ReplicaSettings settings, DurableState state) {
-        ClusterConfiguration configured = settings.configuration();
+    private static Membership membership(ReplicaSettings settings, DurableState state, boolean fromPeers) {
+ClusterConfiguration configured = settings.configuration();
+if (fromPeers) {
+// A node cannot join a cluster whose id is below its own.
+configured = new ClusterConfiguration(1, configured.nodes(), configured.quorums(), configured.addresses());
+}
         Membership stored = state.membership();
         if (stored == null) {
             return Membership.ofNewStorage(configured, settings.pid());

@@ -1,5 +1,6 @@
 package io.omnipaxos.simulation;
 
+import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.transport.PeerConnection;
@@ -25,6 +26,11 @@ final class SimulatedTransport implements Transport {
     @Override
     public void start(Receiver receiver) {
         network.connect(pid, new SimulatedNetwork.Endpoint(host, receiver));
+NodeOptions.Peers peers = host.options().peers();
+if (peers != null) {
+// Each process is told of the first response at each of its URLs.
+peers.urls().keySet().stream().filter(peer -> peer != pid).forEach(peer -> network.link(pid, peer).connected = false);
+}
     }
 
     @Override

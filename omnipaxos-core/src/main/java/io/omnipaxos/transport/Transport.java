@@ -31,7 +31,8 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Requests that messages are also delivered to configured nodes that are not members, so that this node can detect whether
-     * they form another cluster. Called at most once, after {@link #start}. The default does nothing.
+     * they form another cluster. Called after {@link #start}: once, or with
+     * {@code omnipaxos.reconfigure-from-peers} also after later calls of {@link #members}. The default does nothing.
      */
     default void contact(List<Long> pids) {}
 

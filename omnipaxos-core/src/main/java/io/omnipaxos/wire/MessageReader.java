@@ -1,5 +1,6 @@
 package io.omnipaxos.wire;
 
+import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.cbor.CborFields;
 import io.omnipaxos.cbor.CborReader;
 import io.omnipaxos.cluster.Ballot;
@@ -217,6 +218,10 @@ public final class MessageReader {
 
     private static NodeProfile profile(CborFields in) {
         return new NodeProfile(
-                in.text("name"), in.text("applicationVersion"), in.number("incarnation"), in.number("uptimeMillis"));
-    }
+                in.text("name"), in.text("applicationVersion"), in.number("incarnation"), in.number("uptimeMillis"), in.orNull("membership", value -> value.map(MessageReader::membership)));
+}
+
+private static MembershipReport membership(CborFields in) {
+return new MembershipReport(in.map("configured", EntryReader::configuration), in.flag("enabled"), in.list("unreached", CborReader::number), in.map("current", EntryReader::configuration), in.number("unchangedSince"));
+}
 }

@@ -160,7 +160,10 @@ public final class HttpTransport implements Transport {
     @Override
     public synchronized void contact(List<Long> pids) {
         for (long pid : pids) {
-            if (!closed && pid != settings.pid() && !peers.containsKey(pid)) {
+            Peer known = peers.get(pid);
+if (known != null) {
+known.stay(null);
+} else if (!closed && pid != settings.pid()) {
                 add(new Peer(pid, null));
             }
         }

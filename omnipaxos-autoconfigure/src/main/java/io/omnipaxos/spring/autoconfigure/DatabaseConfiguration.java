@@ -50,7 +50,7 @@ class DatabaseConfiguration {
             "peers",
             "join",
             "single-node",
-            "configuration-id",
+            "configuration-id", "reconfigure-from-peers",
             "election",
             "tick-interval",
             "election-tick-timeout",

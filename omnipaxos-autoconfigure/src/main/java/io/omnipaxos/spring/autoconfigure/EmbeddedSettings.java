@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.spring.binding.PropertyText;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.node.NodeSettings;
@@ -75,7 +76,9 @@ record EmbeddedSettings(OmniPaxosProperties properties, String hostName) impleme
     @Override
     public NodeSettings.Builder nodeSettings(Set<Long> peers, boolean joins) {
         Set<Long> nodes = new TreeSet<>(peers);
-        nodes.add(pid());
+        if (joins || peers.isEmpty() || !isLeaving()) {
+nodes.add(pid());
+}
         Quorums quorums = joins
                 ? Quorums.majority(nodes.size())
                 : QuorumChecks.require(properties.flexibleQuorum(), nodes.size());
@@ -87,9 +90,14 @@ record EmbeddedSettings(OmniPaxosProperties properties, String hostName) impleme
                         properties.resendMessageTickTimeout());
     }
 
-    @Override
+    /** Whether the properties describe a membership without this node. */
+private boolean isLeaving() {
+return properties.reconfigureFromPeers() && !properties.peers().isEmpty() && properties.peers().keySet().stream().noneMatch(key -> PropertyText.isPid(key) && Long.parseLong(key) == pid());
+}
+
+@Override
     public void check(DerivedSettings settings, Errors errors) {
-        new PeerChecks(settings, errors).run();
+        new PeerChecks(settings, errors).run(isLeaving());
         new SecurityChecks(settings, errors).run();
         new TimingChecks(settings, errors).checkEmbedded();
     }

@@ -1,5 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.directory.NodeDirectory;
@@ -127,12 +131,13 @@ class NodeConfiguration {
             NodeDirectory omniPaxosNodeDirectory,
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities) {
-        NodeOptions options = new NodeOptions(
+        Duration extendedLease =
                 omniPaxosStorageFactory instanceof BuiltInStorageFactory
                         ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
-                        : Duration.ZERO);
+                        : Duration.ZERO;
         Supplier<NodeFactory.Maker> makers = () -> {
-            Services services = omniPaxosServices.forStart();
+            NodeOptions options = new NodeOptions(extendedLease, peers(omniPaxosNodeSettings, omniPaxosConnectionDetails, omniPaxosDerivedSettings));
+Services services = omniPaxosServices.forStart();
             List<NodeObserver> allObservers = observers.orderedStream().toList();
             return (settings, storage, transport) -> new OmniPaxosNode(
                     settings,
@@ -162,7 +167,21 @@ class NodeConfiguration {
                                 List.of(DeploymentChecks.class, StorageFactory.class, TransportFactory.class)));
     }
 
-    @Bean
+    private static NodeOptions.@Nullable Peers peers(NodeSettings node, OmniPaxosConnectionDetails details, DerivedSettings settings) {
+if (details.join() != null) {
+return null;
+}
+SortedMap<Long, String> urls = new TreeMap<>();
+for (long pid : node.configuration().nodes()) {
+URI url = settings.peerUrl(pid, details.url(pid));
+if (url != null) {
+urls.put(pid, url.toString());
+}
+}
+return new NodeOptions.Peers(urls, settings.properties().reconfigureFromPeers());
+}
+
+@Bean
     @Lazy
     @ConditionalOnMissingBean
     ClusterReconfiguration omniPaxosClusterReconfiguration(RestartableNode omniPaxosNode, PeerUrls omniPaxosPeerUrls) {

@@ -23,12 +23,13 @@ import org.springframework.validation.Validator;
  *     defaults to 1.
  * @param pidFromHostname Whether to derive the pid from the ordinal at the end of the host name, as in a StatefulSet.
  *     The host app-0 has pid 1.
- * @param peers Base URLs of the members, with their context path, by pid. The entry of this node is ignored. Defaults
+ * @param peers Base URLs of the members, with their context path, by pid. The entry of this node is optional. Defaults
  *     to none, which means a single-node cluster.
  * @param join Base URL, with the context path, of any member of the running cluster to join. Use instead of peers.
  *     Ignored once this node knows the members. Defaults to none.
  * @param clusterId Name of the cluster. Messages from other clusters are rejected.
- * @param configurationId Id of the initial configuration. Each membership change increments it.
+ * @param configurationId Id of the initial configuration, or with reconfigure-from-peers of the wanted one. Each membership
+ *     change increments it.
  * @param election Leader election algorithm. Must be the same on every node.
  * @param tickInterval Interval between protocol ticks.
  * @param electionTickTimeout Election timeout, as the number of ticks in one heartbeat round.
@@ -65,6 +66,8 @@ import org.springframework.validation.Validator;
  * @param fencing Fenced transactions.
  * @param nodeName Name of this node in logs, run records and the live view. Defaults to the pod name, or to the host name
  *     with the port or process id.
+ * @param reconfigureFromPeers Whether edited peers and quorum sizes change the membership when the configuration id is raised.
+ *     The peers must then list all members, including this node.
  */
 @ConfigurationProperties(prefix = "omnipaxos", ignoreUnknownFields = false)
 public record OmniPaxosProperties(
@@ -105,12 +108,53 @@ public record OmniPaxosProperties(
         @DefaultValue Names names,
         @DefaultValue Locks locks,
         @DefaultValue Fencing fencing,
-        @Nullable String nodeName)
+        @Nullable String nodeName, @DefaultValue("false") boolean reconfigureFromPeers)
         implements Validator {
 
     /** Binds all properties. */
     @ConstructorBinding
     public OmniPaxosProperties {}
+
+/** Takes the properties of release 0.5.0; later ones have their defaults. */
+public OmniPaxosProperties(
+        boolean enabled,
+        @Nullable Long pid,
+        boolean pidFromHostname,
+        Map<String, String> peers,
+        @Nullable String join,
+        String clusterId,
+        long configurationId,
+        ElectionAlgorithm election,
+        Duration tickInterval,
+        int electionTickTimeout,
+        int resendMessageTickTimeout,
+        int leaderPriority,
+        boolean participate,
+        FlexibleQuorum flexibleQuorum,
+        Lease lease,
+        Storage storage,
+        Transport transport,
+        @Nullable String advertisedUrl,
+        Routing routing,
+        Handover handover,
+        Callback callback,
+        Health health,
+        Limits map,
+        Redis redis,
+        Dashboard dashboard,
+        @Nullable Boolean singleNode,
+        @Nullable Integer featureLevel,
+        Bootstrap bootstrap,
+        Recovery recovery,
+        Mode mode,
+        Scheduling scheduling,
+        Database database,
+        StepAside stepAside,
+        Session session,
+        Names names,
+        Locks locks,
+        Fencing fencing,
+        @Nullable String nodeName) { this(enabled, pid, pidFromHostname, peers, join, clusterId, configurationId, election, tickInterval, electionTickTimeout, resendMessageTickTimeout, leaderPriority, participate, flexibleQuorum, lease, storage, transport, advertisedUrl, routing, handover, callback, health, map, redis, dashboard, singleNode, featureLevel, bootstrap, recovery, mode, scheduling, database, stepAside, session, names, locks, fencing, nodeName, false); }
 
     /** Takes the properties of release 0.3.0; later ones have their defaults. */
     public OmniPaxosProperties(

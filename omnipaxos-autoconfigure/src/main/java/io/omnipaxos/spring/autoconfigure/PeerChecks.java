@@ -21,13 +21,13 @@ final class PeerChecks {
         this.errors = errors;
     }
 
-    void run() {
+    void run(boolean leaving) {
         checkPid();
         checkPeers();
         checkJoin();
         // Connection details may supply the peers instead, and a joining node adopts the quorums of its cluster.
         if (properties.join() == null && !settings.peers().isEmpty()) {
-            QuorumChecks.fault(properties.flexibleQuorum(), settings.peers().size() + 1)
+            QuorumChecks.fault(properties.flexibleQuorum(), settings.peers().size() + (leaving ? 0 : 1))
                     .ifPresent(fault -> reject("flexibleQuorum." + fault.property(), fault.reason()));
         }
     }

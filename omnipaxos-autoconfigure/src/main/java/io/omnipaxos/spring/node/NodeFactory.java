@@ -172,7 +172,7 @@ public final class NodeFactory {
                 || !written.quorums().equals(stored.quorums())) {
             LOG.info(
                     "Node {} is using the stored membership: configuration {}, nodes {}, read quorum {}, write quorum {}."
-                            + " The properties name configuration {} and nodes {}, and supply addresses only",
+                            + " The properties name configuration {} and nodes {}, and by default supply addresses only",
                     settings.pid(),
                     stored.id(),
                     stored.nodes(),

@@ -317,7 +317,7 @@ class JoiningTests {
         assertThat(output)
                 .contains(
                         "Node 4 is using the stored membership: configuration 7, nodes [2, 4], read quorum 2, write quorum 2."
-                                + " The properties name configuration 1 and nodes [4], and supply addresses only");
+                                + " The properties name configuration 1 and nodes [4], and by default supply addresses only");
     }
 
     @Test

@@ -1,16 +1,18 @@
 package io.omnipaxos.internal.directory;
 
+import org.jspecify.annotations.Nullable;
 /**
- * What a process announces about itself. It is only displayed, so unprintable and excess characters are dropped.
+ * What a process announces about itself. Its texts are only displayed, so unprintable and excess characters are dropped.
  *
- * <p>Among peers it is part of an announcement. In database mode its four fields end the entry that opens a session,
+ * <p>Among peers it is part of an announcement. In database mode its first four fields end the entry that opens a session,
  * which a replica repeats when another session opens. Release 0.3.0 skips them in both places.
  *
  * @param applicationVersion empty if it is unknown
  * @param incarnation differs between processes that have the same pid
  * @param uptimeMillis when this profile was created. Unlike a start time, it does not depend on synchronized clocks
+ * @param membership announced only among peers, or null. Releases up to 0.5.0 skip it
  */
-public record NodeProfile(String name, String applicationVersion, long incarnation, long uptimeMillis) {
+public record NodeProfile(String name, String applicationVersion, long incarnation, long uptimeMillis, @Nullable MembershipReport membership) {
 
     /** The maximum length of a name or version, in code points. */
     public static final int MAX_LENGTH = 100;
@@ -24,7 +26,15 @@ public record NodeProfile(String name, String applicationVersion, long incarnati
         uptimeMillis = Math.max(0, Math.min(uptimeMillis, MAX_UPTIME_MILLIS));
     }
 
-    /** Returns the part of the text that fits into one line of a log. */
+    public NodeProfile(String name, String applicationVersion, long incarnation, long uptimeMillis) {
+this(name, applicationVersion, incarnation, uptimeMillis, null);
+}
+
+public NodeProfile with(MembershipReport report) {
+return new NodeProfile(name, applicationVersion, incarnation, uptimeMillis, report);
+}
+
+/** Returns the part of the text that fits into one line of a log. */
     public static String displayable(String text) {
         return text.codePoints()
                 .filter(NodeProfile::isPrintable)

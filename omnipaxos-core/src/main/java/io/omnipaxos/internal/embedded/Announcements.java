@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.embedded;
 
+import io.omnipaxos.internal.directory.NodeProfile;
+import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
@@ -33,7 +35,10 @@ final class Announcements implements FeatureLevels.Members {
     /** In election timeouts: the age at which an announcement is requested again. */
     private static final int REFRESH = 10;
 
-    /** How many requests, one per election timeout, may go unanswered. */
+    /** In election timeouts: the age up to which a membership report counts. */
+private static final int RECENT = 2;
+
+/** How many requests, one per election timeout, may go unanswered. */
     private static final int ATTEMPTS = 4;
 
     /** In election timeouts: when a silent node that is not a member is forgotten. */
@@ -45,6 +50,7 @@ final class Announcements implements FeatureLevels.Members {
     private final NodeSettings settings;
     private final ReplicaView view;
     private final NodeDirectory directory;
+private final ConfiguredMembership membership;
     private final int supportedLevel;
     private final int allowedLevel;
     private final Map<Long, Peer> peers = new ConcurrentSkipListMap<>();
@@ -62,6 +68,7 @@ final class Announcements implements FeatureLevels.Members {
 
         private @Nullable Announcement latest;
         private long age;
+private long receivedAtTick;
         private long idle;
         private int unanswered;
         private boolean requestDue;
@@ -70,7 +77,8 @@ final class Announcements implements FeatureLevels.Members {
     }
 
     /** @param boot identifies this start, so that a response to an earlier one confirms nothing */
-    Announcements(NodeSettings settings, ReplicaView view, Services services, NodeDirectory directory, long boot) {
+    Announcements(NodeSettings settings, ReplicaView view, Services services, NodeDirectory directory, ConfiguredMembership membership, long boot) {
+this.membership = membership;
         this.directory = directory;
         this.view = view;
         this.settings = settings;
@@ -115,6 +123,7 @@ final class Announcements implements FeatureLevels.Members {
     private synchronized void received(Peer peer, Announcement announcement) {
         peer.latest = announcement;
         peer.age = 0;
+peer.receivedAtTick = ticks;
         peer.unanswered = 0;
         if (announcement.request() != 0) {
             peer.responseDue = announcement.request();
@@ -188,7 +197,18 @@ final class Announcements implements FeatureLevels.Members {
                 .toList();
     }
 
-    /** Advances the time by one tick, and returns the messages to send. */
+    synchronized Map<Long, MembershipReport> recentReports() {
+Map<Long, MembershipReport> reports = new TreeMap<>();
+peers.forEach((pid, peer) -> {
+NodeProfile profile = peer.latest == null ? null : peer.latest.profile();
+if (profile != null && profile.membership() != null && ticks - peer.receivedAtTick <= (long) RECENT * settings.electionTicks()) {
+reports.put(pid, profile.membership());
+}
+});
+return reports;
+}
+
+/** Advances the time by one tick, and returns the messages to send. */
     synchronized List<Envelope> tick(ClusterConfiguration configuration, int level, boolean isFounder, long ownOrigin) {
         // Announcements are dropped while the origins of two nodes differ, so a new origin repeats the exchange.
         if (ticks == 0 || founder != isFounder || origin != ownOrigin) {
@@ -201,12 +221,14 @@ final class Announcements implements FeatureLevels.Members {
             peers.entrySet().removeIf(peer -> !configuration.contains(peer.getKey()) && peer.getValue().idle > FORGET);
             peers.values().forEach(peer -> age(peer, level));
         }
-        List<Envelope> messages = new ArrayList<>();
+        List<Long> watched = ticks % settings.electionTicks() == 0 ? membership.watched() : List.of();
+watched.forEach(this::peer);
+List<Envelope> messages = new ArrayList<>();
         peers.forEach((pid, peer) -> {
             checkRelease(pid, peer, level);
             boolean wanted = peer.requestDue && (configuration.contains(pid) || peer.idle <= ATTEMPTS);
             // A node without services has no level to agree on, so it only responds.
-            long request = wanted && supportedLevel > Services.FIRST_LEVEL ? round : 0;
+            long request = (wanted && supportedLevel > Services.FIRST_LEVEL) || watched.contains(pid) ? round : 0;
             if (request != 0 || peer.responseDue != 0) {
                 Announcement own = new Announcement(
                         LibraryVersion.VALUE,
@@ -215,7 +237,7 @@ final class Announcements implements FeatureLevels.Members {
                         founder,
                         request,
                         peer.responseDue,
-                        directory.ownProfile());
+                        ownProfile());
                 messages.add(new Envelope(settings.clusterId(), configuration.id(), settings.pid(), pid, own, origin));
             }
             peer.requestDue = false;
@@ -224,7 +246,13 @@ final class Announcements implements FeatureLevels.Members {
         return messages;
     }
 
-    private static void age(Peer peer, int level) {
+    private @Nullable NodeProfile ownProfile() {
+NodeProfile profile = directory.ownProfile();
+MembershipReport report = membership.report();
+return report == null ? profile : (profile == null ? new NodeProfile("", "", 0, 0) : profile).with(report);
+}
+
+private static void age(Peer peer, int level) {
         if (++peer.age >= REFRESH + ATTEMPTS) {
             peer.latest = null;
         }

@@ -89,6 +89,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private final PeerSessions sessions;
     private final Reconfigurations reconfigurations;
     private final LeaderWorkload workload;
+private final ConfiguredMembership membership;
+private final PersistentMessage membershipWarning;
 
     private volatile LeaderlessWatch.Candidacy candidacy = LeaderlessWatch.Candidacy.NOT_YET;
 
@@ -107,7 +109,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
             Storage storage,
             LogReader snapshotReader,
             Restoration restoration,
-            Announcements announcements) {
+            Announcements announcements, ConfiguredMembership membership) {
         this.runtime = runtime;
         this.settings = runtime.node().settings();
         this.host = runtime.node().host();
@@ -121,7 +123,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.storageId = storage.identity();
         this.restoration = restoration;
         this.announcements = announcements;
-        this.workload = new LeaderWorkload(runtime.node());
+        this.membership = membership;
+this.workload = new LeaderWorkload(runtime.node(), membership);
         this.storageThread = host.thread("omnipaxos-" + settings.pid() + "-storage");
         try {
             this.loop = new NodeLoop(
@@ -150,7 +153,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.advice = new PersistentMessage(
                 (long) LEADERLESS_PATIENCE * settings.electionTicks(),
                 step -> LOG.warn("Node {} has no leader. {}", settings.pid(), step));
-        this.storageWarning = new PersistentMessage(1, warning -> LOG.warn("Node {}: {}", settings.pid(), warning));
+        this.membershipWarning = new PersistentMessage((long) LEADERLESS_PATIENCE * settings.electionTicks(), LOG::warn);
+this.storageWarning = new PersistentMessage(1, warning -> LOG.warn("Node {}: {}", settings.pid(), warning));
         this.leaderlessWatch =
                 new LeaderlessWatch(settings.pid(), settings.electionTimeout().multipliedBy(LEADERLESS_PATIENCE));
         long owner = ClusterIdentity.deriveId(storageId, ReplicaStepper.boot(storage));
@@ -332,7 +336,9 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         }
         sessions.tick();
         refreshWorkload();
-        List<Envelope> announced =
+        membership.tick(announcements.recentReports());
+membershipWarning.tick(membership.advice());
+List<Envelope> announced =
                 announcements.tick(view.configuration(), runtime.features().level(), isFounder(), loop.origin());
         if (!announced.isEmpty()) {
             transport.send(announced);
@@ -574,6 +580,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         public void reconnected(long pid) {
             appends.reconnected(pid);
             announcements.reconnected(pid);
+membership.reached(pid);
             loop.reconnected(pid);
         }
 

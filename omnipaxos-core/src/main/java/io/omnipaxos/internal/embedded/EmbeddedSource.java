@@ -57,7 +57,8 @@ public final class EmbeddedSource implements Log.Source {
         Restoration restoration = new Restoration(settings, storage, node.host());
         storage.write(WriteBatch.bootCounter(storage.state().bootCounter() + 1));
         long boot = ReplicaStepper.boot(storage);
-        Announcements announcements = new Announcements(settings, view, node.services(), node.directory(), boot);
+        ConfiguredMembership membership = new ConfiguredMembership(node, view, transport);
+Announcements announcements = new Announcements(settings, view, node.services(), node.directory(), membership, boot);
         Log.Parameters parameters = new Log.Parameters(
                 boot,
                 announcements,
@@ -69,7 +70,7 @@ public final class EmbeddedSource implements Log.Source {
                 node,
                 parameters,
                 runtime -> new EmbeddedLog(
-                        runtime, view, elections, transport, storage, opened, restoration, announcements));
+                        runtime, view, elections, transport, storage, opened, restoration, announcements, membership));
     }
 
     @Override

@@ -31,6 +31,7 @@ final class LeaderWorkload implements Workload {
                     + " action 'reconfigure'";
 
     private final NodeContext node;
+private final ConfiguredMembership membership;
     private final ClusterLeadership leadership;
     private final long extendedLeaseNanos;
     private final long timeoutNanos;
@@ -52,7 +53,8 @@ final class LeaderWorkload implements Workload {
         }
     }
 
-    LeaderWorkload(NodeContext node) {
+    LeaderWorkload(NodeContext node, ConfiguredMembership membership) {
+this.membership = membership;
         this.node = node;
         this.leadership = node.leadership();
         this.extendedLeaseNanos = NodeOptions.of(node.host()).extendedLease().toNanos();
@@ -116,7 +118,22 @@ final class LeaderWorkload implements Workload {
         return false;
     }
 
-    /** A peer repeats this while it shuts down. */
+    @Override
+public boolean reconfiguresFromPeers() {
+return membership.isEnabled();
+}
+
+@Override
+public @Nullable ClusterConfiguration agreedConfiguration() {
+return membership.agreed();
+}
+
+@Override
+public long highestConfiguredId() {
+return membership.highestId();
+}
+
+/** A peer repeats this while it shuts down. */
     void stopping(long pid) {
         stoppingUntilNanos.put(pid, node.host().nanos() + timeoutNanos);
     }
@@ -134,6 +151,6 @@ final class LeaderWorkload implements Workload {
     /** Returns what an operator should know about a waiting membership change, or null. Thread-safe. */
     @Nullable
     String advice() {
-        return reported ? WAITING : null;
+        return reported ? WAITING : membership.advice();
     }
 }

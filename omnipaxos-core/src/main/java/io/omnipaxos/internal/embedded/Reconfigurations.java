@@ -31,7 +31,7 @@ final class Reconfigurations {
     private @Nullable Open open;
 
     private static final class Open {
-        private final ClusterConfiguration next;
+        private ClusterConfiguration next;
         private final CompletableFuture<ClusterConfiguration> future;
         private long stopSignIndex;
         private long deadlineNanos = Long.MAX_VALUE;
@@ -129,10 +129,12 @@ final class Reconfigurations {
         if (pending.stopSignIndex != 0) {
             // Its members have decided the next change.
             complete(pending);
-        } else if (configured.configuration().id() == pending.next.id()
+        } else if (configured.configuration().id() >= pending.next.id()
                 && configured.configuration().nodes().equals(pending.next.nodes())
                 && configured.configuration().quorums().equals(pending.next.quorums())) {
-            pending.stopSignIndex = configured.index();
+            // The leader may have skipped ids.
+pending.next = new ClusterConfiguration(configured.configuration().id(), pending.next.nodes(), pending.next.quorums(), pending.next.addresses());
+pending.stopSignIndex = configured.index();
             Duration patience = settings.electionTimeout().multipliedBy(PATIENCE);
             pending.deadlineNanos = nowNanos + patience.toNanos();
         } else {

@@ -1,6 +1,8 @@
 package io.omnipaxos.internal.workload;
 
-/** What the work on a leader asks of its replica. The lease and the log are safe with any answers. Called within a step. */
+import io.omnipaxos.cluster.ClusterConfiguration;
+import org.jspecify.annotations.Nullable;
+/** What a node's work and properties ask of its replica. The lease and the log are safe with any answers. Called within a step. */
 public interface Workload {
 
     /** Asks for nothing. */
@@ -34,7 +36,22 @@ public interface Workload {
         return true;
     }
 
-    /** Starts the drain timeout of a membership change that has put it off. */
+    /** Returns whether this node's settings may describe a later configuration than the first. Never changes. */
+default boolean reconfiguresFromPeers() {
+return false;
+}
+
+/** Returns the next configuration while the nodes' properties agree on one, or null. */
+default @Nullable ClusterConfiguration agreedConfiguration() {
+return null;
+}
+
+/** Returns the highest id with which a node's properties have asked for a configuration, or 0. */
+default long highestConfiguredId() {
+return 0;
+}
+
+/** Starts the drain timeout of a membership change that has put it off. */
     default void stopWaiting() {}
 
     /** Returns whether the application of a peer is shutting down. */

@@ -43,7 +43,11 @@ public final class SampleProcess implements AutoCloseable {
         process = ChildProcess.start(new ProcessBuilder(command), log);
     }
 
-    public SampleHttp http() {
+    public int port() {
+return port;
+}
+
+public SampleHttp http() {
         return http;
     }
 
