@@ -43,7 +43,7 @@ final class IdentityGate {
 
     private final ReplicaSettings settings;
     private final BootstrapRules rules;
-private final boolean fromPeers;
+    private final boolean fromPeers;
     private final UUID storage;
     private final EffectsBuilder effects;
     private final ReplicaLog log;
@@ -63,7 +63,9 @@ private final boolean fromPeers;
 
     IdentityGate(
             ReplicaSettings settings,
-            BootstrapRules rules, boolean fromPeers, UUID storage,
+            BootstrapRules rules,
+            boolean fromPeers,
+            UUID storage,
             StoredIdentity stored,
             ClusterConfiguration configuration,
             EffectsBuilder effects,
@@ -72,7 +74,7 @@ private final boolean fromPeers;
             Owner owner) {
         this.settings = settings;
         this.rules = rules;
-this.fromPeers = fromPeers;
+        this.fromPeers = fromPeers;
         this.storage = storage;
         this.stored = stored;
         this.effects = effects;
@@ -353,7 +355,7 @@ this.fromPeers = fromPeers;
     private Clearance evaluate(ClusterConfiguration configuration) {
         boolean discovering = time.ticks() < rules.discoveryTicks();
         // Peers that may have been edited for a running cluster create a new one only after all of them have responded.
-return origin == bootstrapOrigin && log.decidedIndex() == 0
+        return origin == bootstrapOrigin && log.decidedIndex() == 0
                 ? peers.beforeBootstrap(configuration, (discovering || fromPeers) && log.acceptedIndex() == 0)
                 : peers.inCluster(stored, configuration, log.decidedIndex(), discovering);
     }

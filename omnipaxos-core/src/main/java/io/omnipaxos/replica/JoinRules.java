@@ -19,11 +19,11 @@ final class JoinRules {
     private final long pid;
     private final UUID storage;
     private final boolean mayBootstrap;
-private final boolean describesChange;
+    private final boolean describesChange;
 
     JoinRules(ReplicaSettings settings, BootstrapRules rules, boolean fromPeers, UUID storage) {
-this.describesChange = fromPeers && settings.configuration().id() > 1;
-this.mayBootstrap = rules.allowed() && !describesChange;
+        this.describesChange = fromPeers && settings.configuration().id() > 1;
+        this.mayBootstrap = rules.allowed() && !describesChange;
         this.settings = settings;
         this.pid = settings.pid();
         this.storage = storage;

@@ -26,7 +26,7 @@ final class PeerClusters {
     private final long pid;
     private final ClusterConfiguration configured;
     private final BootstrapRules rules;
-private final boolean joinsOnly;
+    private final boolean joinsOnly;
 
     /** The origin of the last accepted message, by pid. */
     private final Map<Long, Long> compatible = new TreeMap<>();
@@ -34,7 +34,9 @@ private final boolean joinsOnly;
     private final Map<Long, Handshake> different = new TreeMap<>();
 
     PeerClusters(ReplicaSettings settings, BootstrapRules rules, boolean fromPeers) {
-this.joinsOnly = fromPeers && (settings.configuration().id() > 1 || !settings.configuration().contains(settings.pid()));
+        this.joinsOnly = fromPeers
+                && (settings.configuration().id() > 1
+                        || !settings.configuration().contains(settings.pid()));
         this.pid = settings.pid();
         this.configured = settings.configuration();
         this.rules = rules;
@@ -98,10 +100,15 @@ this.joinsOnly = fromPeers && (settings.configuration().id() > 1 || !settings.co
                             + " belong to an existing cluster, but cannot admit this node. Start a voting member of that cluster, or follow the advice in the logs of these nodes. If they were removed, restart this node",
                     conflict);
         }
-        if (joinsOnly && existing.values().stream().anyMatch(other -> other.configuration().id() < initial.id())) {
-return new Clearance(Level.NONE, "This node's storage was created without omnipaxos.reconfigure-from-peers and cannot join. It has no data: stop the node, move the storage aside, and start it again", conflict);
-}
-if (!existing.isEmpty() || isOutnumbered(initial)) {
+        if (joinsOnly
+                && existing.values().stream()
+                        .anyMatch(other -> other.configuration().id() < initial.id())) {
+            return new Clearance(
+                    Level.NONE,
+                    "This node's storage was created without omnipaxos.reconfigure-from-peers and cannot join. It has no data: stop the node, move the storage aside, and start it again",
+                    conflict);
+        }
+        if (!existing.isEmpty() || isOutnumbered(initial)) {
             return new Clearance(
                     Level.NONE,
                     conflict
@@ -121,9 +128,12 @@ if (!existing.isEmpty() || isOutnumbered(initial)) {
                     conflict);
         }
         if (joinsOnly) {
-return new Clearance(Level.NONE, "The storage is empty, so this node waits for a member of the existing cluster. With omnipaxos.reconfigure-from-peers, a new cluster needs omnipaxos.configuration-id=1 and each node's own entry in omnipaxos.peers", conflict);
-}
-if (!rules.allowed()
+            return new Clearance(
+                    Level.NONE,
+                    "The storage is empty, so this node waits for a member of the existing cluster. With omnipaxos.reconfigure-from-peers, a new cluster needs omnipaxos.configuration-id=1 and each node's own entry in omnipaxos.peers",
+                    conflict);
+        }
+        if (!rules.allowed()
                 && !compatible.containsValue(Origins.UNKNOWN)
                 && !compatible.containsValue(Origins.UNIDENTIFIED)) {
             return new Clearance(

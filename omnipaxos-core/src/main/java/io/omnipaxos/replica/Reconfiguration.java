@@ -35,8 +35,8 @@ final class Reconfiguration {
     private @Nullable ClusterConfiguration wanted;
     private boolean asked;
 
-/** Whether the change comes from the nodes' properties. It then lasts only while they agree. */
-private boolean configured;
+    /** Whether the change comes from the nodes' properties. It then lasts only while they agree. */
+    private boolean configured;
 
     /** Whether the change was ready, but had to wait for running work. */
     private boolean deferred;
@@ -73,7 +73,7 @@ private boolean configured;
         if (!own.leads()) {
             refuse("this node does not lead");
         } else if (wanted != null && ending && !appended && (deferred || !asked) && canReplace(wanted, next)) {
-configured = false;
+            configured = false;
             wanted = next;
             asked = true;
             parts.workload().stopWaiting();
@@ -90,11 +90,11 @@ configured = false;
     }
 
     /** The drain has begun, so there is no time to wait for other nodes. */
-private boolean canReplace(ClusterConfiguration draining, ClusterConfiguration next) {
-return next.matches(draining) || (configured && next.id() == draining.id() && whatIsMissing(next) == null);
-}
+    private boolean canReplace(ClusterConfiguration draining, ClusterConfiguration next) {
+        return next.matches(draining) || (configured && next.id() == draining.id() && whatIsMissing(next) == null);
+    }
 
-/**
+    /**
      * A node fetches the log.
      *
      * @param configurationId the one that it is in, in which it takes no part if it names its storage
@@ -132,7 +132,7 @@ return next.matches(draining) || (configured && next.id() == draining.id() && wh
         return present.initial()
                 && present.nodes().size() == 1
                 && !parts.workload().reconfiguresFromPeers()
-&& !peers.isEmpty()
+                && !peers.isEmpty()
                 && peers.stream().allMatch(this::hasCaughtUp);
     }
 
@@ -150,26 +150,29 @@ return next.matches(draining) || (configured && next.id() == draining.id() && wh
 
     void tick() {
         candidates.values().removeIf(candidate -> parts.ticks() - candidate.heardAtTick > patienceTicks());
-ClusterConfiguration agreed = parts.workload().agreedConfiguration();
-if (agreed != null && mayBegin() && isReady(agreed)) {
-begin(agreed, false);
-configured = true;
-}
-}
+        ClusterConfiguration agreed = parts.workload().agreedConfiguration();
+        if (agreed != null && mayBegin() && isReady(agreed)) {
+            begin(agreed, false);
+            configured = true;
+        }
+    }
 
-private boolean mayBegin() {
-return own.leads() && !own.isEnding() && wanted == null && parts.log().stopSign() == null;
-}
+    private boolean mayBegin() {
+        return own.leads() && !own.isEnding() && wanted == null && parts.log().stopSign() == null;
+    }
 
-/** A configured change needs all of its nodes, and lets a readmission go first. */
-private boolean isReady(ClusterConfiguration next) {
-return isAgreed(next) && whatIsMissing(next) == null
-&& parts.peers().stream().allMatch(pid -> next.contains(pid) ? own.isInStep(pid) : !hasCaughtUp(pid));
-}
+    /** A configured change needs all of its nodes, and lets a readmission go first. */
+    private boolean isReady(ClusterConfiguration next) {
+        return isAgreed(next)
+                && whatIsMissing(next) == null
+                && parts.peers().stream().allMatch(pid -> next.contains(pid) ? own.isInStep(pid) : !hasCaughtUp(pid));
+    }
 
-private boolean isAgreed(ClusterConfiguration next) {
-return next.id() == parts.configuration().id() + 1 && next.equals(parts.workload().agreedConfiguration()) && candidates.keySet().containsAll(joining(next));
-}
+    private boolean isAgreed(ClusterConfiguration next) {
+        return next.id() == parts.configuration().id() + 1
+                && next.equals(parts.workload().agreedConfiguration())
+                && candidates.keySet().containsAll(joining(next));
+    }
 
     /** After each input: goes on as the facts allow. */
     void settle() {
@@ -185,14 +188,18 @@ return next.id() == parts.configuration().id() + 1 && next.equals(parts.workload
         } else if (!own.leads()) {
             giveUp("leadership was lost before the change was decided upon; nothing was changed");
         } else if (!ending && configured && (own.isEnding() || !isReady(next))) {
-giveUp("the configured change is no longer ready");
-} else if (!ending && own.isEnding()) {
+            giveUp("the configured change is no longer ready");
+        } else if (!ending && own.isEnding()) {
             // Without this node, the others may need the vote that is being admitted.
             ending = deferred && !asked && !stands.getAsBoolean() && whatIsMissing(next) == null;
             if (!ending) {
                 giveUp("leadership is being given up; nothing was changed");
             }
-        } else if (!ending && deferred && !asked && !configured && next.nodes().stream().allMatch(pid -> applicant(pid) == null)) {
+        } else if (!ending
+                && deferred
+                && !asked
+                && !configured
+                && next.nodes().stream().allMatch(pid -> applicant(pid) == null)) {
             giveUp("no node asks to be admitted any more");
         } else if (!ending) {
             String missing = whatIsMissing(next);
@@ -230,15 +237,15 @@ giveUp("the configured change is no longer ready");
             return null;
         }
         if (configured && !isAgreed(next)) {
-giveUp("the agreement ended during the drain");
-return null;
-}
-if (asked) {
-// Properties whose id was too high must not become valid, and undo this change.
-long id = Math.max(next.id(), parts.workload().highestConfiguredId());
-next = new ClusterConfiguration(id, next.nodes(), next.quorums(), next.addresses());
-}
-appended = true;
+            giveUp("the agreement ended during the drain");
+            return null;
+        }
+        if (asked) {
+            // Properties whose id was too high must not become valid, and undo this change.
+            long id = Math.max(next.id(), parts.workload().highestConfiguredId());
+            next = new ClusterConfiguration(id, next.nodes(), next.quorums(), next.addresses());
+        }
+        appended = true;
         return new StopSign(next.with(storages(next)), firstLeader(next));
     }
 
@@ -283,7 +290,7 @@ appended = true;
     private void begin(ClusterConfiguration next, boolean onRequest) {
         wanted = next;
         asked = onRequest;
-configured = false;
+        configured = false;
         deferred = false;
         ending = false;
         appended = false;

@@ -1,6 +1,5 @@
 package io.omnipaxos.replica;
 
-import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
@@ -12,6 +11,7 @@ import io.omnipaxos.effect.Membership;
 import io.omnipaxos.effect.Notice;
 import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.election.Election;
+import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.lease.PromiseGate;
 import io.omnipaxos.log.LogReader;
 import io.omnipaxos.log.SnapshotInfo;
@@ -97,7 +97,7 @@ public final class Replica {
         this.stored = stored;
         this.elections = elections;
         boolean fromPeers = Workload.of(elections).reconfiguresFromPeers();
-Membership membership = membership(settings, state, fromPeers);
+        Membership membership = membership(settings, state, fromPeers);
         long configurationId = membership.configuration().id();
         this.effects = new EffectsBuilder(settings.clusterId(), configurationId, settings.pid());
         this.log = new ReplicaLog(state, stored, configurationId, effects);
@@ -107,7 +107,8 @@ Membership membership = membership(settings, state, fromPeers);
         this.comparison = new Comparison(settings, effects);
         this.cluster = new IdentityGate(
                 settings,
-                bootstrap, fromPeers,
+                bootstrap,
+                fromPeers,
                 identity,
                 StoredIdentity.of(state.membership()),
                 membership.configuration(),
@@ -127,11 +128,11 @@ Membership membership = membership(settings, state, fromPeers);
 
     /** The settings apply until the storage belongs to a cluster, so a wrong initial configuration can be corrected. */
     private static Membership membership(ReplicaSettings settings, DurableState state, boolean fromPeers) {
-ClusterConfiguration configured = settings.configuration();
-if (fromPeers) {
-// A node cannot join a cluster whose id is below its own.
-configured = new ClusterConfiguration(1, configured.nodes(), configured.quorums(), configured.addresses());
-}
+        ClusterConfiguration configured = settings.configuration();
+        if (fromPeers) {
+            // A node cannot join a cluster whose id is below its own.
+            configured = new ClusterConfiguration(1, configured.nodes(), configured.quorums(), configured.addresses());
+        }
         Membership stored = state.membership();
         if (stored == null) {
             return Membership.ofNewStorage(configured, settings.pid());

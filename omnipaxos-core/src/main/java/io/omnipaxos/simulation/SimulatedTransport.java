@@ -1,7 +1,7 @@
 package io.omnipaxos.simulation;
 
-import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.transport.PeerConnection;
 import io.omnipaxos.transport.Transport;
@@ -26,11 +26,13 @@ final class SimulatedTransport implements Transport {
     @Override
     public void start(Receiver receiver) {
         network.connect(pid, new SimulatedNetwork.Endpoint(host, receiver));
-NodeOptions.Peers peers = host.options().peers();
-if (peers != null) {
-// Each process is told of the first response at each of its URLs.
-peers.urls().keySet().stream().filter(peer -> peer != pid).forEach(peer -> network.link(pid, peer).connected = false);
-}
+        NodeOptions.Peers peers = host.options().peers();
+        if (peers != null) {
+            // Each process is told of the first response at each of its URLs.
+            peers.urls().keySet().stream()
+                    .filter(peer -> peer != pid)
+                    .forEach(peer -> network.link(pid, peer).connected = false);
+        }
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.omnipaxos.wire;
 
-import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.cbor.CborFields;
 import io.omnipaxos.cbor.CborReader;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterIdentity;
+import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.internal.directory.NodeProfile;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.Fingerprint;
@@ -218,10 +218,19 @@ public final class MessageReader {
 
     private static NodeProfile profile(CborFields in) {
         return new NodeProfile(
-                in.text("name"), in.text("applicationVersion"), in.number("incarnation"), in.number("uptimeMillis"), in.orNull("membership", value -> value.map(MessageReader::membership)));
-}
+                in.text("name"),
+                in.text("applicationVersion"),
+                in.number("incarnation"),
+                in.number("uptimeMillis"),
+                in.orNull("membership", value -> value.map(MessageReader::membership)));
+    }
 
-private static MembershipReport membership(CborFields in) {
-return new MembershipReport(in.map("configured", EntryReader::configuration), in.flag("enabled"), in.list("unreached", CborReader::number), in.map("current", EntryReader::configuration), in.number("unchangedSince"));
-}
+    private static MembershipReport membership(CborFields in) {
+        return new MembershipReport(
+                in.map("configured", EntryReader::configuration),
+                in.flag("enabled"),
+                in.list("unreached", CborReader::number),
+                in.map("current", EntryReader::configuration),
+                in.number("unchangedSince"));
+    }
 }

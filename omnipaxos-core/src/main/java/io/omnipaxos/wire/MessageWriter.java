@@ -1,9 +1,9 @@
 package io.omnipaxos.wire;
 
-import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.cbor.CborWriter;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterIdentity;
+import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.internal.directory.NodeProfile;
 import io.omnipaxos.log.Fingerprint;
 import io.omnipaxos.log.LogEntry;
@@ -391,16 +391,16 @@ public final class MessageWriter
                     .text("applicationVersion", profile.applicationVersion())
                     .number("incarnation", profile.incarnation())
                     .number("uptimeMillis", profile.uptimeMillis());
-MembershipReport report = profile.membership();
-if (report != null) {
-out.name("membership").map().flag("enabled", report.enabled());
-EntryWriter.configuration(out, "configured", report.configured());
-EntryWriter.configuration(out, "current", report.current());
-out.name("unreached").list(report.unreached().size());
-report.unreached().forEach(out::number);
-out.number("unchangedSince", report.unchangedSince()).end();
-}
-out.end();
+            MembershipReport report = profile.membership();
+            if (report != null) {
+                out.name("membership").map().flag("enabled", report.enabled());
+                EntryWriter.configuration(out, "configured", report.configured());
+                EntryWriter.configuration(out, "current", report.current());
+                out.name("unreached").list(report.unreached().size());
+                report.unreached().forEach(out::number);
+                out.number("unchangedSince", report.unchangedSince()).end();
+            }
+            out.end();
         }
     }
 

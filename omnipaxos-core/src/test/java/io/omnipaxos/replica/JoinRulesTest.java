@@ -58,7 +58,10 @@ class JoinRulesTest {
     void keepsItsVoteOnlyFromABootstrapInWhichItCouldTakePart(boolean mayBootstrap, long baseIndex, boolean keeps) {
         ClusterConfiguration members = configuration(Quorums.majority(3));
         JoinRules rules = new JoinRules(
-                ReplicaFixture.fresh(2, members).settings(1), new BootstrapRules(mayBootstrap, 0, 0), false, identity(2));
+                ReplicaFixture.fresh(2, members).settings(1),
+                new BootstrapRules(mayBootstrap, 0, 0),
+                false,
+                identity(2));
         Handshake knowsIt = new Handshake(
                 new ClusterIdentity(1, baseIndex, 0, 0),
                 members,

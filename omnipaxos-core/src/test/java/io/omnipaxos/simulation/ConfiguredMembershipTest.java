@@ -155,7 +155,11 @@ class ConfiguredMembershipTest {
     void endpointSkipsTheIdOfALeftoverFile() {
         deployment.roll(withId(3, THREE), 1, 2, 3);
 
-        assertThat(deployment.cluster.await(deployment.reconfigure(file(2, 1, 2))).id()).isEqualTo(3);
+        assertThat(deployment
+                        .cluster
+                        .await(deployment.reconfigure(file(2, 1, 2)))
+                        .id())
+                .isEqualTo(3);
 
         assertAdvice(1, "too low", "configuration-id=4");
     }
@@ -205,12 +209,12 @@ class ConfiguredMembershipTest {
 
         assertAdvice(1, "'reconfigure'", "reconfigure-from-peers=true", "configuration-id=2");
         deployment.enabled = true;
-if (id > 1) {
-deployment.deploy(FIVE, 4, 5);
-assertAdvice(4, "move the storage aside");
-deployment.perform(ActionKind.WIPE, 4);
-deployment.perform(ActionKind.WIPE, 5);
-}
+        if (id > 1) {
+            deployment.deploy(FIVE, 4, 5);
+            assertAdvice(4, "move the storage aside");
+            deployment.perform(ActionKind.WIPE, 4);
+            deployment.perform(ActionKind.WIPE, 5);
+        }
         complete(FIVE, 5, 4, 3, 2, 1);
     }
 

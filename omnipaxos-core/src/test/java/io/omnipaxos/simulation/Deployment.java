@@ -1,10 +1,10 @@
 package io.omnipaxos.simulation;
 
-import io.omnipaxos.leadership.Leadership;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.node.ReconfigurationRequest;
@@ -32,8 +32,8 @@ final class Deployment {
     ClusterConfiguration current;
     ClusterConfiguration allowed;
 
-/** The id with which the voters changed last. */
-long changedAtId = 1;
+    /** The id with which the voters changed last. */
+    long changedAtId = 1;
 
     private final Map<Long, NodeOptions> options = new TreeMap<>();
     private long steps;
@@ -43,10 +43,14 @@ long changedAtId = 1;
         cluster = new CoordinatedCluster(seed, members, MACHINES - members);
         cluster.waitsForLeader = seed % 4 == 1;
         simulation = cluster.simulation;
-if (seed % 4 != 1) {
-// Ticks are most of the cost of a run.
-simulation.nodes().forEach(machine -> simulation.configure(machine.pid(), node -> node.toBuilder().ticks(timeouts(0.2), 5, 2).build()));
-}
+        if (seed % 4 != 1) {
+            // Ticks are most of the cost of a run.
+            simulation
+                    .nodes()
+                    .forEach(machine -> simulation.configure(
+                            machine.pid(),
+                            node -> node.toBuilder().ticks(timeouts(0.2), 5, 2).build()));
+        }
         current = file(1, LongStream.rangeClosed(1, members).toArray());
         allowed = current;
         current.nodes().forEach(pid -> deploy(current, pid));
@@ -84,8 +88,10 @@ simulation.nodes().forEach(machine -> simulation.configure(machine.pid(), node -
     void deploy(ClusterConfiguration file, long... pids) {
         for (long pid : pids) {
             stop(pid);
-            simulation.configure(pid, node -> node.toBuilder().configuration(file).build());
-            options.put(pid, new NodeOptions(LongRun.OPTIONS.extendedLease(), new NodeOptions.Peers(urls(file), enabled)));
+            simulation.configure(
+                    pid, node -> node.toBuilder().configuration(file).build());
+            options.put(
+                    pid, new NodeOptions(LongRun.OPTIONS.extendedLease(), new NodeOptions.Peers(urls(file), enabled)));
             perform(ActionKind.START, pid);
         }
     }
@@ -113,13 +119,17 @@ simulation.nodes().forEach(machine -> simulation.configure(machine.pid(), node -
     }
 
     void awaitReady(long pid) {
-        await("the readiness of node " + pid, () -> node(pid).isInSync() || !node(pid).status().configuration().contains(pid));
+        await(
+                "the readiness of node " + pid,
+                () -> node(pid).isInSync()
+                        || !node(pid).status().configuration().contains(pid));
     }
 
     /** Changes the membership as the endpoint does. */
     CompletableFuture<ClusterConfiguration> reconfigure(ClusterConfiguration next) {
         allowed = next;
-        return leader().node().reconfigure(new ReconfigurationRequest(new TreeSet<>(next.nodes()), next.quorums(), urls(next), 0));
+        return leader().node()
+                .reconfigure(new ReconfigurationRequest(new TreeSet<>(next.nodes()), next.quorums(), urls(next), 0));
     }
 
     void awaitMembers(ClusterConfiguration wanted) {
@@ -128,17 +138,24 @@ simulation.nodes().forEach(machine -> simulation.configure(machine.pid(), node -
     }
 
     boolean isHealthy() {
-        return current.nodes().stream().map(simulation::node).allMatch(node -> node.isUp() && node.node().isInSync() && Clusters.configurationOf(node) == current.id());
+        return current.nodes().stream()
+                .map(simulation::node)
+                .allMatch(node ->
+                        node.isUp() && node.node().isInSync() && Clusters.configurationOf(node) == current.id());
     }
 
     List<Long> running() {
-        return simulation.nodes().stream().filter(SimulatedNode::isUp).map(SimulatedNode::pid).toList();
+        return simulation.nodes().stream()
+                .filter(SimulatedNode::isUp)
+                .map(SimulatedNode::pid)
+                .toList();
     }
 
     void await(String what, BooleanSupplier condition) {
         for (int left = 300; !condition.getAsBoolean(); left--) {
             if (left == 0) {
-                throw new Violation("waited in vain for " + what + simulation.describe() + running().stream().map(pid -> "\n" + advice(pid)).toList());
+                throw new Violation("waited in vain for " + what + simulation.describe()
+                        + running().stream().map(pid -> "\n" + advice(pid)).toList());
             }
             step();
         }
@@ -157,29 +174,32 @@ simulation.nodes().forEach(machine -> simulation.configure(machine.pid(), node -
         simulation.run(timeouts(0.2));
         for (SimulatedNode leader : simulation.leaders()) {
             NodeStatus status = leader.node().status();
-            if (!status.configuration().hasSameVoters(current) && !status.configuration().hasSameVoters(allowed)) {
+            if (!status.configuration().hasSameVoters(current)
+                    && !status.configuration().hasSameVoters(allowed)) {
                 throw new Violation("the membership has changed to " + status.configuration() + simulation.describe());
             }
             changedAtId = status.configuration().hasSameVoters(current) ? changedAtId : current.id() + 1;
-current = status.configuration();
+            current = status.configuration();
         }
     }
 
     /** Replaces a run with overlapping ones until a waiting change admits no more, and returns the last. */
-LongRun overlapUntilTheDrain(LongRun first) {
-Leadership leadership = leader().node().leadership();
-LongRun[] last = {first};
-await("the drain", () -> {
-if (!leadership.isLeader()) { return true; }
-LongRun next = new LongRun(leadership);
-last[0].end();
-last[0] = next;
-return false;
-});
-return last[0];
-}
+    LongRun overlapUntilTheDrain(LongRun first) {
+        Leadership leadership = leader().node().leadership();
+        LongRun[] last = {first};
+        await("the drain", () -> {
+            if (!leadership.isLeader()) {
+                return true;
+            }
+            LongRun next = new LongRun(leadership);
+            last[0].end();
+            last[0] = next;
+            return false;
+        });
+        return last[0];
+    }
 
-void verify() {
+    void verify() {
         simulation.clients().read(leader());
         run(0.4);
         simulation.checkNodes();

@@ -20,7 +20,7 @@ public final class MembershipSimulation {
     private final Random random;
     private final Deployment deployment;
     private boolean losesDisks = true;
-    
+
     private long changes;
 
     private MembershipSimulation(long seed) {
@@ -62,10 +62,13 @@ public final class MembershipSimulation {
     }
 
     private ClusterConfiguration draw() {
-        List<Long> machines = shuffled(LongStream.rangeClosed(1, random.nextInt(4) == 0 ? Deployment.MACHINES : 5).boxed().toList());
+        List<Long> machines = shuffled(LongStream.rangeClosed(1, random.nextInt(4) == 0 ? Deployment.MACHINES : 5)
+                .boxed()
+                .toList());
         int size = 3 + random.nextInt(3);
         Quorums quorums = size > 3 && random.nextInt(4) == 0 ? new Quorums(size, size - 1, 2) : Quorums.majority(size);
-        ClusterConfiguration next = new ClusterConfiguration(deployment.current.id() + 1, machines.subList(0, size), quorums);
+        ClusterConfiguration next =
+                new ClusterConfiguration(deployment.current.id() + 1, machines.subList(0, size), quorums);
         return next.hasSameVoters(deployment.current) ? draw() : next;
     }
 
@@ -74,8 +77,9 @@ public final class MembershipSimulation {
         ClusterConfiguration next = withId(deployment.current.id() + 1, voters);
         roll(next, needed(next));
         deployment.awaitMembers(next);
-        
-        deployment.await("the end of the warnings", () -> next.nodes().stream().allMatch(pid -> deployment.advice(pid) == null));
+
+        deployment.await(
+                "the end of the warnings", () -> next.nodes().stream().allMatch(pid -> deployment.advice(pid) == null));
         changes++;
     }
 
@@ -84,15 +88,16 @@ public final class MembershipSimulation {
         int size = next.nodes().size();
         int mistake = random.nextInt(4);
         deployment.enabled = mistake != 0 || !deployment.current.contains(odd);
-        ClusterConfiguration wrong = switch (mistake) {
-            case 1 -> next.without(any(next.peersOf(odd)));
-            case 2 -> new ClusterConfiguration(next.id(), next.nodes(), new Quorums(size, size, 2));
-            default -> deployment.enabled ? withId(next.id() + 20, next) : next;
-        };
+        ClusterConfiguration wrong =
+                switch (mistake) {
+                    case 1 -> next.without(any(next.peersOf(odd)));
+                    case 2 -> new ClusterConfiguration(next.id(), next.nodes(), new Quorums(size, size, 2));
+                    default -> deployment.enabled ? withId(next.id() + 20, next) : next;
+                };
         // Without the opt-in, an empty storage cannot join with a raised id.
         losesDisks = deployment.enabled;
         deployment.deploy(wrong, odd);
-deployment.awaitMembers(deployment.current);
+        deployment.awaitMembers(deployment.current);
         deployment.enabled = true;
         roll(next, without(needed(next), odd));
         expectAdvice(any(next.peersOf(odd)), "waits for node " + odd);
@@ -148,7 +153,10 @@ deployment.awaitMembers(deployment.current);
 
     /** The change waits for a run or drains it, and meanwhile one node is rolled back or stopped. */
     private void runningWork(ClusterConfiguration next) {
-        long last = next.nodes().stream().filter(pid -> !deployment.current.contains(pid)).findFirst().orElse(0L);
+        long last = next.nodes().stream()
+                .filter(pid -> !deployment.current.contains(pid))
+                .findFirst()
+                .orElse(0L);
         if (last == 0) {
             return;
         }
@@ -178,7 +186,9 @@ deployment.awaitMembers(deployment.current);
         List<Long> all = LongStream.rangeClosed(1, Deployment.MACHINES).boxed().toList();
         List<Long> members = deployment.current.nodes();
         List<Long> added = all.subList(members.size(), all.size());
-        ClusterConfiguration file = random.nextBoolean() ? ClusterConfiguration.majority(2, added) : ClusterConfiguration.majority(1 + random.nextInt(2), all);
+        ClusterConfiguration file = random.nextBoolean()
+                ? ClusterConfiguration.majority(2, added)
+                : ClusterConfiguration.majority(1 + random.nextInt(2), all);
         members.forEach(member -> added.forEach(pid -> deployment.cluster.perform(ActionKind.CUT_BOTH, member, pid)));
         shuffled(added).forEach(pid -> deployment.deploy(file, pid));
         deployment.run(5);
@@ -187,7 +197,9 @@ deployment.awaitMembers(deployment.current);
     }
 
     private void wrongUrl(ClusterConfiguration next) {
-        List<Long> added = next.nodes().stream().filter(pid -> !deployment.current.contains(pid)).toList();
+        List<Long> added = next.nodes().stream()
+                .filter(pid -> !deployment.current.contains(pid))
+                .toList();
         if (added.size() > 1) {
             deployment.cluster.perform(ActionKind.CUT, added.get(0), added.get(1));
             deployment.roll(next, needed(next));
@@ -199,15 +211,21 @@ deployment.awaitMembers(deployment.current);
     private void expectAdvice(long pid, String text) {
         deployment.awaitMembers(deployment.current);
         deployment.run(3);
-        deployment.await("'" + text + "' on node " + pid, () -> String.valueOf(deployment.advice(pid)).contains(text));
+        deployment.await(
+                "'" + text + "' on node " + pid,
+                () -> String.valueOf(deployment.advice(pid)).contains(text));
     }
 
     /** Returns the next members, and as many that leave as a majority needs, in any order in which they can find the cluster. */
     private List<Long> needed(ClusterConfiguration next) {
         List<Long> members = shuffled(deployment.current.nodes());
         long staying = members.stream().filter(next::contains).count();
-        List<Long> leaving = members.stream().filter(pid -> !next.contains(pid)).limit(Math.max(0, members.size() / 2 + 1 - staying)).toList();
-        List<Long> all = Stream.concat(leaving.stream(), shuffled(next.nodes()).stream()).toList();
+        List<Long> leaving = members.stream()
+                .filter(pid -> !next.contains(pid))
+                .limit(Math.max(0, members.size() / 2 + 1 - staying))
+                .toList();
+        List<Long> all =
+                Stream.concat(leaving.stream(), shuffled(next.nodes()).stream()).toList();
         return staying == 0 ? all : shuffled(all);
     }
 

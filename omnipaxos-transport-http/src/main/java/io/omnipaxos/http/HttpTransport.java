@@ -161,9 +161,9 @@ public final class HttpTransport implements Transport {
     public synchronized void contact(List<Long> pids) {
         for (long pid : pids) {
             Peer known = peers.get(pid);
-if (known != null) {
-known.stay(null);
-} else if (!closed && pid != settings.pid()) {
+            if (known != null) {
+                known.stay(null);
+            } else if (!closed && pid != settings.pid()) {
                 add(new Peer(pid, null));
             }
         }

@@ -35,7 +35,8 @@ class ConfiguredMembershipIT {
         start(1, 3, nodes.subList(0, 3));
 
         Map<String, String> acknowledged;
-        try (ContinuousWrites writes = new ContinuousWrites(nodes); LeaderClaims claims = new LeaderClaims(nodes)) {
+        try (ContinuousWrites writes = new ContinuousWrites(nodes);
+                LeaderClaims claims = new LeaderClaims(nodes)) {
             awaitMembers(1, 3, writes);
             start(2, 5, nodes.subList(3, 5));
             roll(2, 5);
@@ -47,19 +48,24 @@ class ConfiguredMembershipIT {
         }
         nodes.subList(2, 5).forEach(node -> node.process().kill());
 
-        acknowledged.forEach((key, value) -> until(key, () -> value.equals(nodes.get(0).get(key).body())));
+        acknowledged.forEach((key, value) ->
+                until(key, () -> value.equals(nodes.get(0).get(key).body())));
         assertThat(nodes.get(0).settlements()).isNotEmpty();
         SampleCluster.assertSettledOnceWithoutGap(nodes.get(0).settlements());
         System.out.printf("%d writes acknowledged, and none lost%n", acknowledged.size());
     }
 
     private SampleNode create(long pid) {
-        SampleNode node = new SampleNode(pid, cluster.process("node-" + pid,
-                "--omnipaxos.pid=" + pid,
-                "--omnipaxos.storage.directory=" + cluster.directory().resolve("node-" + pid),
-                "--omnipaxos.reconfigure-from-peers=true",
-                "--omnipaxos.election-tick-timeout=30",
-                "--management.endpoint.health.group.sync.include=omnipaxosSync"));
+        SampleNode node = new SampleNode(
+                pid,
+                cluster.process(
+                        "node-" + pid,
+                        "--omnipaxos.pid=" + pid,
+                        "--omnipaxos.storage.directory=" + cluster.directory().resolve("node-" + pid),
+                        "--omnipaxos.reconfigure-from-peers=true",
+                        "--omnipaxos.election-tick-timeout=30",
+                        "--management.health.omnipaxos-sync.enabled=true",
+                        "--management.endpoint.health.group.sync.include=omnipaxosSync"));
         node.process().run(UnpackedSample.command());
         return node;
     }
@@ -67,32 +73,48 @@ class ConfiguredMembershipIT {
     /** Kills the leader while the last node restarts. */
     private void roll(long id, int size) {
         for (SampleNode node : List.of(nodes.get(2), nodes.get(1))) {
-stop(node);
+            stop(node);
             start(id, size, List.of(node));
         }
         stop(nodes.get(0));
-SampleNode leader = await("a leader").atMost(SOON).pollDelay(Duration.ZERO)
-                .until(() -> nodes.stream().filter(node -> node.leading().isPresent()).toList(), leaders -> !leaders.isEmpty()).get(0);
+        SampleNode leader = await("a leader")
+                .atMost(SOON)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> nodes.stream()
+                                .filter(node -> node.leading().isPresent())
+                                .toList(),
+                        leaders -> !leaders.isEmpty())
+                .get(0);
         leader.process().kill();
         start(id, size, List.of(nodes.get(0), leader));
-}
+    }
 
-private static void stop(SampleNode node) {
-node.process().terminate();
-node.process().awaitExit(SOON);
-}
+    private static void stop(SampleNode node) {
+        node.process().terminate();
+        node.process().awaitExit(SOON);
+    }
 
     private void start(long id, int size, List<SampleNode> starting) {
         List<String> file = new ArrayList<>(List.of("--omnipaxos.configuration-id=" + id));
-        nodes.subList(0, size).forEach(peer -> file.add("--omnipaxos.peers." + peer.pid() + "=http://127.0.0.1:" + peer.process().port()));
+        nodes.subList(0, size)
+                .forEach(peer -> file.add("--omnipaxos.peers." + peer.pid() + "=http://127.0.0.1:"
+                        + peer.process().port()));
         starting.forEach(node -> node.process().start(file.toArray(String[]::new)));
-        starting.forEach(node -> until("node " + node.pid() + " is ready", () -> node.process().get("/actuator/health/sync").isOk()));
+        starting.forEach(node -> until(
+                "node " + node.pid() + " is ready",
+                () -> node.process().get("/actuator/health/sync").isOk()));
     }
 
     private void awaitMembers(long id, int size, ContinuousWrites writes) {
         for (SampleNode node : nodes.subList(0, size)) {
-            until("configuration " + id + " on node " + node.pid(), () -> node.status().map(status -> status.path("configuration"))
-                    .filter(found -> found.path("id").asLong() == id && found.path("nodes").size() == size).isPresent());
+            until(
+                    "configuration " + id + " on node " + node.pid(),
+                    () -> node.status()
+                            .map(status -> status.path("configuration"))
+                            .filter(found -> found.path("id").asLong() == id
+                                    && found.path("nodes").size() == size)
+                            .isPresent());
         }
         int before = writes.acknowledged().size();
         until("writes in configuration " + id, () -> writes.acknowledged().size() > before + 10);

@@ -1,12 +1,12 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.spring.binding.PropertyText;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.binding.PodName;
+import io.omnipaxos.spring.binding.PropertyText;
 import io.omnipaxos.spring.validation.PeerAddressChecks;
 import java.time.Duration;
 import java.util.List;
@@ -77,8 +77,8 @@ record EmbeddedSettings(OmniPaxosProperties properties, String hostName) impleme
     public NodeSettings.Builder nodeSettings(Set<Long> peers, boolean joins) {
         Set<Long> nodes = new TreeSet<>(peers);
         if (joins || peers.isEmpty() || !isLeaving()) {
-nodes.add(pid());
-}
+            nodes.add(pid());
+        }
         Quorums quorums = joins
                 ? Quorums.majority(nodes.size())
                 : QuorumChecks.require(properties.flexibleQuorum(), nodes.size());
@@ -91,11 +91,14 @@ nodes.add(pid());
     }
 
     /** Whether the properties describe a membership without this node. */
-private boolean isLeaving() {
-return properties.reconfigureFromPeers() && !properties.peers().isEmpty() && properties.peers().keySet().stream().noneMatch(key -> PropertyText.isPid(key) && Long.parseLong(key) == pid());
-}
+    private boolean isLeaving() {
+        return properties.reconfigureFromPeers()
+                && !properties.peers().isEmpty()
+                && properties.peers().keySet().stream()
+                        .noneMatch(key -> PropertyText.isPid(key) && Long.parseLong(key) == pid());
+    }
 
-@Override
+    @Override
     public void check(DerivedSettings settings, Errors errors) {
         new PeerChecks(settings, errors).run(isLeaving());
         new SecurityChecks(settings, errors).run();

@@ -1,9 +1,5 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
-import java.net.URI;
-import org.jspecify.annotations.Nullable;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.directory.NodeDirectory;
@@ -36,9 +32,13 @@ import io.omnipaxos.spring.transport.HttpTransportSettings;
 import io.omnipaxos.spring.transport.MembersClient;
 import io.omnipaxos.spring.validation.ShutdownBudget;
 import io.omnipaxos.statemachine.StateMachine;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -131,13 +131,13 @@ class NodeConfiguration {
             NodeDirectory omniPaxosNodeDirectory,
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities) {
-        Duration extendedLease =
-                omniPaxosStorageFactory instanceof BuiltInStorageFactory
-                        ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
-                        : Duration.ZERO;
+        Duration extendedLease = omniPaxosStorageFactory instanceof BuiltInStorageFactory
+                ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
+                : Duration.ZERO;
         Supplier<NodeFactory.Maker> makers = () -> {
-            NodeOptions options = new NodeOptions(extendedLease, peers(omniPaxosNodeSettings, omniPaxosConnectionDetails, omniPaxosDerivedSettings));
-Services services = omniPaxosServices.forStart();
+            NodeOptions options = new NodeOptions(
+                    extendedLease, peers(omniPaxosNodeSettings, omniPaxosConnectionDetails, omniPaxosDerivedSettings));
+            Services services = omniPaxosServices.forStart();
             List<NodeObserver> allObservers = observers.orderedStream().toList();
             return (settings, storage, transport) -> new OmniPaxosNode(
                     settings,
@@ -167,21 +167,22 @@ Services services = omniPaxosServices.forStart();
                                 List.of(DeploymentChecks.class, StorageFactory.class, TransportFactory.class)));
     }
 
-    private static NodeOptions.@Nullable Peers peers(NodeSettings node, OmniPaxosConnectionDetails details, DerivedSettings settings) {
-if (details.join() != null) {
-return null;
-}
-SortedMap<Long, String> urls = new TreeMap<>();
-for (long pid : node.configuration().nodes()) {
-URI url = settings.peerUrl(pid, details.url(pid));
-if (url != null) {
-urls.put(pid, url.toString());
-}
-}
-return new NodeOptions.Peers(urls, settings.properties().reconfigureFromPeers());
-}
+    private static NodeOptions.@Nullable Peers peers(
+            NodeSettings node, OmniPaxosConnectionDetails details, DerivedSettings settings) {
+        if (details.join() != null) {
+            return null;
+        }
+        SortedMap<Long, String> urls = new TreeMap<>();
+        for (long pid : node.configuration().nodes()) {
+            URI url = settings.peerUrl(pid, details.url(pid));
+            if (url != null) {
+                urls.put(pid, url.toString());
+            }
+        }
+        return new NodeOptions.Peers(urls, settings.properties().reconfigureFromPeers());
+    }
 
-@Bean
+    @Bean
     @Lazy
     @ConditionalOnMissingBean
     ClusterReconfiguration omniPaxosClusterReconfiguration(RestartableNode omniPaxosNode, PeerUrls omniPaxosPeerUrls) {

@@ -404,6 +404,24 @@ class OmniPaxosPropertiesTests {
                         .contains("write at least 3 in omnipaxos.flexible-quorum.read-quorum-size"));
     }
 
+    @Test
+    void describeAMembershipWithoutThisNodeOnlyWithReconfigureFromPeers() {
+        ApplicationContextRunner unlisted = contextRunner.withPropertyValues(
+                "omnipaxos.pid=4",
+                "omnipaxos.peers.1=http://127.0.0.1:8081",
+                "omnipaxos.peers.2=http://127.0.0.1:8082",
+                "omnipaxos.peers.3=http://127.0.0.1:8083");
+
+        unlisted.run(
+                context -> assertThat(settings(context).configuration().nodes()).containsExactly(1L, 2L, 3L, 4L));
+        unlisted.withPropertyValues(
+                        "omnipaxos.reconfigure-from-peers=true",
+                        "omnipaxos.flexible-quorum.read-quorum-size=2",
+                        "omnipaxos.flexible-quorum.write-quorum-size=2")
+                .run(context ->
+                        assertThat(settings(context).configuration().nodes()).containsExactly(1L, 2L, 3L));
+    }
+
     /** As a test cluster does it: the peers are not among the properties. */
     @Test
     void takeTheNumberOfNodesFromWhoeverNamesThePeers() {

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.directory;
 
 import org.jspecify.annotations.Nullable;
+
 /**
  * What a process announces about itself. Its texts are only displayed, so unprintable and excess characters are dropped.
  *
@@ -12,7 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param uptimeMillis when this profile was created. Unlike a start time, it does not depend on synchronized clocks
  * @param membership announced only among peers, or null. Releases up to 0.5.0 skip it
  */
-public record NodeProfile(String name, String applicationVersion, long incarnation, long uptimeMillis, @Nullable MembershipReport membership) {
+public record NodeProfile(
+        String name,
+        String applicationVersion,
+        long incarnation,
+        long uptimeMillis,
+        @Nullable MembershipReport membership) {
 
     /** The maximum length of a name or version, in code points. */
     public static final int MAX_LENGTH = 100;
@@ -27,14 +33,14 @@ public record NodeProfile(String name, String applicationVersion, long incarnati
     }
 
     public NodeProfile(String name, String applicationVersion, long incarnation, long uptimeMillis) {
-this(name, applicationVersion, incarnation, uptimeMillis, null);
-}
+        this(name, applicationVersion, incarnation, uptimeMillis, null);
+    }
 
-public NodeProfile with(MembershipReport report) {
-return new NodeProfile(name, applicationVersion, incarnation, uptimeMillis, report);
-}
+    public NodeProfile with(MembershipReport report) {
+        return new NodeProfile(name, applicationVersion, incarnation, uptimeMillis, report);
+    }
 
-/** Returns the part of the text that fits into one line of a log. */
+    /** Returns the part of the text that fits into one line of a log. */
     public static String displayable(String text) {
         return text.codePoints()
                 .filter(NodeProfile::isPrintable)

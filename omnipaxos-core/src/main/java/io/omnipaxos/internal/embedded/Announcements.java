@@ -1,11 +1,11 @@
 package io.omnipaxos.internal.embedded;
 
-import io.omnipaxos.internal.directory.NodeProfile;
-import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.directory.NodeProfile;
 import io.omnipaxos.internal.runtime.FeatureLevels;
 import io.omnipaxos.internal.version.LibraryVersion;
 import io.omnipaxos.message.Envelope;
@@ -36,9 +36,9 @@ final class Announcements implements FeatureLevels.Members {
     private static final int REFRESH = 10;
 
     /** In election timeouts: the age up to which a membership report counts. */
-private static final int RECENT = 2;
+    private static final int RECENT = 2;
 
-/** How many requests, one per election timeout, may go unanswered. */
+    /** How many requests, one per election timeout, may go unanswered. */
     private static final int ATTEMPTS = 4;
 
     /** In election timeouts: when a silent node that is not a member is forgotten. */
@@ -50,7 +50,7 @@ private static final int RECENT = 2;
     private final NodeSettings settings;
     private final ReplicaView view;
     private final NodeDirectory directory;
-private final ConfiguredMembership membership;
+    private final ConfiguredMembership membership;
     private final int supportedLevel;
     private final int allowedLevel;
     private final Map<Long, Peer> peers = new ConcurrentSkipListMap<>();
@@ -68,7 +68,7 @@ private final ConfiguredMembership membership;
 
         private @Nullable Announcement latest;
         private long age;
-private long receivedAtTick;
+        private long receivedAtTick;
         private long idle;
         private int unanswered;
         private boolean requestDue;
@@ -77,8 +77,14 @@ private long receivedAtTick;
     }
 
     /** @param boot identifies this start, so that a response to an earlier one confirms nothing */
-    Announcements(NodeSettings settings, ReplicaView view, Services services, NodeDirectory directory, ConfiguredMembership membership, long boot) {
-this.membership = membership;
+    Announcements(
+            NodeSettings settings,
+            ReplicaView view,
+            Services services,
+            NodeDirectory directory,
+            ConfiguredMembership membership,
+            long boot) {
+        this.membership = membership;
         this.directory = directory;
         this.view = view;
         this.settings = settings;
@@ -123,7 +129,7 @@ this.membership = membership;
     private synchronized void received(Peer peer, Announcement announcement) {
         peer.latest = announcement;
         peer.age = 0;
-peer.receivedAtTick = ticks;
+        peer.receivedAtTick = ticks;
         peer.unanswered = 0;
         if (announcement.request() != 0) {
             peer.responseDue = announcement.request();
@@ -198,17 +204,19 @@ peer.receivedAtTick = ticks;
     }
 
     synchronized Map<Long, MembershipReport> recentReports() {
-Map<Long, MembershipReport> reports = new TreeMap<>();
-peers.forEach((pid, peer) -> {
-NodeProfile profile = peer.latest == null ? null : peer.latest.profile();
-if (profile != null && profile.membership() != null && ticks - peer.receivedAtTick <= (long) RECENT * settings.electionTicks()) {
-reports.put(pid, profile.membership());
-}
-});
-return reports;
-}
+        Map<Long, MembershipReport> reports = new TreeMap<>();
+        peers.forEach((pid, peer) -> {
+            NodeProfile profile = peer.latest == null ? null : peer.latest.profile();
+            if (profile != null
+                    && profile.membership() != null
+                    && ticks - peer.receivedAtTick <= (long) RECENT * settings.electionTicks()) {
+                reports.put(pid, profile.membership());
+            }
+        });
+        return reports;
+    }
 
-/** Advances the time by one tick, and returns the messages to send. */
+    /** Advances the time by one tick, and returns the messages to send. */
     synchronized List<Envelope> tick(ClusterConfiguration configuration, int level, boolean isFounder, long ownOrigin) {
         // Announcements are dropped while the origins of two nodes differ, so a new origin repeats the exchange.
         if (ticks == 0 || founder != isFounder || origin != ownOrigin) {
@@ -222,8 +230,8 @@ return reports;
             peers.values().forEach(peer -> age(peer, level));
         }
         List<Long> watched = ticks % settings.electionTicks() == 0 ? membership.watched() : List.of();
-watched.forEach(this::peer);
-List<Envelope> messages = new ArrayList<>();
+        watched.forEach(this::peer);
+        List<Envelope> messages = new ArrayList<>();
         peers.forEach((pid, peer) -> {
             checkRelease(pid, peer, level);
             boolean wanted = peer.requestDue && (configuration.contains(pid) || peer.idle <= ATTEMPTS);
@@ -247,12 +255,12 @@ List<Envelope> messages = new ArrayList<>();
     }
 
     private @Nullable NodeProfile ownProfile() {
-NodeProfile profile = directory.ownProfile();
-MembershipReport report = membership.report();
-return report == null ? profile : (profile == null ? new NodeProfile("", "", 0, 0) : profile).with(report);
-}
+        NodeProfile profile = directory.ownProfile();
+        MembershipReport report = membership.report();
+        return report == null ? profile : (profile == null ? new NodeProfile("", "", 0, 0) : profile).with(report);
+    }
 
-private static void age(Peer peer, int level) {
+    private static void age(Peer peer, int level) {
         if (++peer.age >= REFRESH + ATTEMPTS) {
             peer.latest = null;
         }

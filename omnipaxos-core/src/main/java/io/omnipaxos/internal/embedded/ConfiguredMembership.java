@@ -37,7 +37,7 @@ final class ConfiguredMembership {
     private @Nullable ClusterConfiguration confirmed;
 
     private List<Object> evaluated = List.of();
-private long currentId;
+    private long currentId;
     private long unchangedSince;
     private long highestId;
     private volatile @Nullable String advice;
@@ -62,28 +62,32 @@ private long currentId;
     }
 
     /** @param reports the recent reports of other nodes */
-void tick(Map<Long, MembershipReport> reports) {
+    void tick(Map<Long, MembershipReport> reports) {
         ClusterConfiguration current = view.configuration();
         follow(current);
-List<Object> facts = List.of(current, reports, reached.size(), unchangedSince);
-if (!facts.equals(evaluated)) {
-evaluated = facts;
-evaluate(current, new TreeMap<>(reports));
-}
-}
+        List<Object> facts = List.of(current, reports, reached.size(), unchangedSince);
+        if (!facts.equals(evaluated)) {
+            evaluated = facts;
+            evaluate(current, new TreeMap<>(reports));
+        }
+    }
 
-private void evaluate(ClusterConfiguration current, Map<Long, MembershipReport> reports) {
+    private void evaluate(ClusterConfiguration current, Map<Long, MembershipReport> reports) {
         reports.values().forEach(this::learn);
         addresses.putAll(current.addresses());
         addresses.putAll(configured.addresses());
         addresses.keySet().retainAll(current.nodes());
         MembershipAgreement agreement = new MembershipAgreement(current, unchangedSince, reports);
         if (peers != null) {
-            List<Long> unreached = configured.nodes().stream().filter(node -> !reached.contains(node)).toList();
-            MembershipReport report = new MembershipReport(configured, isEnabled(), unreached, current.withAddresses(addresses), unchangedSince);
+            List<Long> unreached = configured.nodes().stream()
+                    .filter(node -> !reached.contains(node))
+                    .toList();
+            MembershipReport report = new MembershipReport(
+                    configured, isEnabled(), unreached, current.withAddresses(addresses), unchangedSince);
             if (isEnabled() && !report.equals(own)) {
                 transport.members(report.current());
-                transport.contact(agreement.isPending(configured) ? configured.nodes() : current.outnumberingNodesOf(configured));
+                transport.contact(
+                        agreement.isPending(configured) ? configured.nodes() : current.outnumberingNodesOf(configured));
             }
             own = report;
             learn(report);
@@ -126,7 +130,8 @@ private void evaluate(ClusterConfiguration current, Map<Long, MembershipReport> 
     List<Long> watched() {
         return !isEnabled() || advice == null
                 ? List.of()
-                : Stream.concat(view.configuration().peersOf(pid).stream(), configured.peersOf(pid).stream()).toList();
+                : Stream.concat(view.configuration().peersOf(pid).stream(), configured.peersOf(pid).stream())
+                        .toList();
     }
 
     @Nullable

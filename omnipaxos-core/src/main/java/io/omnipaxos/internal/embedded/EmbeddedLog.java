@@ -89,8 +89,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private final PeerSessions sessions;
     private final Reconfigurations reconfigurations;
     private final LeaderWorkload workload;
-private final ConfiguredMembership membership;
-private final PersistentMessage membershipWarning;
+    private final ConfiguredMembership membership;
+    private final PersistentMessage membershipWarning;
 
     private volatile LeaderlessWatch.Candidacy candidacy = LeaderlessWatch.Candidacy.NOT_YET;
 
@@ -109,7 +109,8 @@ private final PersistentMessage membershipWarning;
             Storage storage,
             LogReader snapshotReader,
             Restoration restoration,
-            Announcements announcements, ConfiguredMembership membership) {
+            Announcements announcements,
+            ConfiguredMembership membership) {
         this.runtime = runtime;
         this.settings = runtime.node().settings();
         this.host = runtime.node().host();
@@ -124,7 +125,7 @@ private final PersistentMessage membershipWarning;
         this.restoration = restoration;
         this.announcements = announcements;
         this.membership = membership;
-this.workload = new LeaderWorkload(runtime.node(), membership);
+        this.workload = new LeaderWorkload(runtime.node(), membership);
         this.storageThread = host.thread("omnipaxos-" + settings.pid() + "-storage");
         try {
             this.loop = new NodeLoop(
@@ -153,8 +154,9 @@ this.workload = new LeaderWorkload(runtime.node(), membership);
         this.advice = new PersistentMessage(
                 (long) LEADERLESS_PATIENCE * settings.electionTicks(),
                 step -> LOG.warn("Node {} has no leader. {}", settings.pid(), step));
-        this.membershipWarning = new PersistentMessage((long) LEADERLESS_PATIENCE * settings.electionTicks(), LOG::warn);
-this.storageWarning = new PersistentMessage(1, warning -> LOG.warn("Node {}: {}", settings.pid(), warning));
+        this.membershipWarning =
+                new PersistentMessage((long) LEADERLESS_PATIENCE * settings.electionTicks(), LOG::warn);
+        this.storageWarning = new PersistentMessage(1, warning -> LOG.warn("Node {}: {}", settings.pid(), warning));
         this.leaderlessWatch =
                 new LeaderlessWatch(settings.pid(), settings.electionTimeout().multipliedBy(LEADERLESS_PATIENCE));
         long owner = ClusterIdentity.deriveId(storageId, ReplicaStepper.boot(storage));
@@ -337,8 +339,8 @@ this.storageWarning = new PersistentMessage(1, warning -> LOG.warn("Node {}: {}"
         sessions.tick();
         refreshWorkload();
         membership.tick(announcements.recentReports());
-membershipWarning.tick(membership.advice());
-List<Envelope> announced =
+        membershipWarning.tick(membership.advice());
+        List<Envelope> announced =
                 announcements.tick(view.configuration(), runtime.features().level(), isFounder(), loop.origin());
         if (!announced.isEmpty()) {
             transport.send(announced);
@@ -580,7 +582,7 @@ List<Envelope> announced =
         public void reconnected(long pid) {
             appends.reconnected(pid);
             announcements.reconnected(pid);
-membership.reached(pid);
+            membership.reached(pid);
             loop.reconnected(pid);
         }
 

@@ -31,7 +31,7 @@ final class LeaderWorkload implements Workload {
                     + " action 'reconfigure'";
 
     private final NodeContext node;
-private final ConfiguredMembership membership;
+    private final ConfiguredMembership membership;
     private final ClusterLeadership leadership;
     private final long extendedLeaseNanos;
     private final long timeoutNanos;
@@ -54,7 +54,7 @@ private final ConfiguredMembership membership;
     }
 
     LeaderWorkload(NodeContext node, ConfiguredMembership membership) {
-this.membership = membership;
+        this.membership = membership;
         this.node = node;
         this.leadership = node.leadership();
         this.extendedLeaseNanos = NodeOptions.of(node.host()).extendedLease().toNanos();
@@ -119,21 +119,21 @@ this.membership = membership;
     }
 
     @Override
-public boolean reconfiguresFromPeers() {
-return membership.isEnabled();
-}
+    public boolean reconfiguresFromPeers() {
+        return membership.isEnabled();
+    }
 
-@Override
-public @Nullable ClusterConfiguration agreedConfiguration() {
-return membership.agreed();
-}
+    @Override
+    public @Nullable ClusterConfiguration agreedConfiguration() {
+        return membership.agreed();
+    }
 
-@Override
-public long highestConfiguredId() {
-return membership.highestId();
-}
+    @Override
+    public long highestConfiguredId() {
+        return membership.highestId();
+    }
 
-/** A peer repeats this while it shuts down. */
+    /** A peer repeats this while it shuts down. */
     void stopping(long pid) {
         stoppingUntilNanos.put(pid, node.host().nanos() + timeoutNanos);
     }

@@ -17,7 +17,9 @@ record MembershipAgreement(ClusterConfiguration current, long unchangedSince, Ma
     /** Returns whether properties were written for the current members, and have not been applied. */
     boolean isPending(ClusterConfiguration configured) {
         return configured.id() == current.id() + 1
-                || (configured.id() > unchangedSince && configured.id() <= current.id() && !configured.hasSameVoters(current));
+                || (configured.id() > unchangedSince
+                        && configured.id() <= current.id()
+                        && !configured.hasSameVoters(current));
     }
 
     /** Returns the next configuration, or null. It has the URLs that its first node has verified. */
@@ -45,10 +47,14 @@ record MembershipAgreement(ClusterConfiguration current, long unchangedSince, Ma
         for (Map.Entry<Long, MembershipReport> report : reports.entrySet()) {
             List<Long> unreached = report.getValue().unreached();
             if (next.contains(report.getKey()) && !unreached.isEmpty()) {
-                return "node " + report.getKey() + " to reach nodes " + unreached + " at the URLs in its omnipaxos.peers";
+                return "node " + report.getKey() + " to reach nodes " + unreached
+                        + " at the URLs in its omnipaxos.peers";
             }
         }
-        long agreeing = current.nodes().stream().map(reports::get).filter(report -> report != null && report.asksFor(next)).count();
+        long agreeing = current.nodes().stream()
+                .map(reports::get)
+                .filter(report -> report != null && report.asksFor(next))
+                .count();
         return 2 * agreeing > current.nodes().size()
                 ? null
                 : "a majority of the current members. If it is intended, give the same properties to the nodes that leave";
@@ -86,12 +92,16 @@ record MembershipAgreement(ClusterConfiguration current, long unchangedSince, Ma
     /** Properties that a membership change has left behind are no mistake. Such a change stores the members' URLs. */
     private boolean wasEdited(ClusterConfiguration configured) {
         boolean growsByItself = current.initial() && current.nodes().size() == 1;
-        boolean neverChanged = current.initial() || (current.addresses().isEmpty() && !configured.addresses().isEmpty());
-        return !configured.hasSameVoters(current) && !growsByItself && (neverChanged || configured.id() >= unchangedSince);
+        boolean neverChanged = current.initial()
+                || (current.addresses().isEmpty() && !configured.addresses().isEmpty());
+        return !configured.hasSameVoters(current)
+                && !growsByItself
+                && (neverChanged || configured.id() >= unchangedSince);
     }
 
     private static String describe(ClusterConfiguration configuration) {
         return "configuration " + configuration.id() + " (nodes " + configuration.nodes() + ", read quorum "
-                + configuration.quorums().read() + ", write quorum " + configuration.quorums().write() + ")";
+                + configuration.quorums().read() + ", write quorum "
+                + configuration.quorums().write() + ")";
     }
 }

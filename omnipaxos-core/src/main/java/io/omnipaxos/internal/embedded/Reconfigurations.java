@@ -133,8 +133,12 @@ final class Reconfigurations {
                 && configured.configuration().nodes().equals(pending.next.nodes())
                 && configured.configuration().quorums().equals(pending.next.quorums())) {
             // The leader may have skipped ids.
-pending.next = new ClusterConfiguration(configured.configuration().id(), pending.next.nodes(), pending.next.quorums(), pending.next.addresses());
-pending.stopSignIndex = configured.index();
+            pending.next = new ClusterConfiguration(
+                    configured.configuration().id(),
+                    pending.next.nodes(),
+                    pending.next.quorums(),
+                    pending.next.addresses());
+            pending.stopSignIndex = configured.index();
             Duration patience = settings.electionTimeout().multipliedBy(PATIENCE);
             pending.deadlineNanos = nowNanos + patience.toNanos();
         } else {

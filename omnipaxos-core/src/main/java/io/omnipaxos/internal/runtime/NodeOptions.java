@@ -1,9 +1,9 @@
 package io.omnipaxos.internal.runtime;
 
-import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 import io.omnipaxos.node.Host;
 import java.time.Duration;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a node that only the starter provides.
@@ -16,13 +16,13 @@ public record NodeOptions(Duration extendedLease, @Nullable Peers peers) {
     public static final NodeOptions NONE = new NodeOptions(Duration.ZERO);
 
     /** The URLs of the configured members, and whether that configuration may change the membership. */
-public record Peers(SortedMap<Long, String> urls, boolean reconfigure) {}
+    public record Peers(SortedMap<Long, String> urls, boolean reconfigure) {}
 
-public NodeOptions(Duration extendedLease) {
-this(extendedLease, null);
-}
+    public NodeOptions(Duration extendedLease) {
+        this(extendedLease, null);
+    }
 
-/** A host that carries the options of its node. */
+    /** A host that carries the options of its node. */
     public interface Provider {
 
         NodeOptions options();

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.workload;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import org.jspecify.annotations.Nullable;
+
 /** What a node's work and properties ask of its replica. The lease and the log are safe with any answers. Called within a step. */
 public interface Workload {
 
@@ -37,21 +38,21 @@ public interface Workload {
     }
 
     /** Returns whether this node's settings may describe a later configuration than the first. Never changes. */
-default boolean reconfiguresFromPeers() {
-return false;
-}
+    default boolean reconfiguresFromPeers() {
+        return false;
+    }
 
-/** Returns the next configuration while the nodes' properties agree on one, or null. */
-default @Nullable ClusterConfiguration agreedConfiguration() {
-return null;
-}
+    /** Returns the next configuration while the nodes' properties agree on one, or null. */
+    default @Nullable ClusterConfiguration agreedConfiguration() {
+        return null;
+    }
 
-/** Returns the highest id with which a node's properties have asked for a configuration, or 0. */
-default long highestConfiguredId() {
-return 0;
-}
+    /** Returns the highest id with which a node's properties have asked for a configuration, or 0. */
+    default long highestConfiguredId() {
+        return 0;
+    }
 
-/** Starts the drain timeout of a membership change that has put it off. */
+    /** Starts the drain timeout of a membership change that has put it off. */
     default void stopWaiting() {}
 
     /** Returns whether the application of a peer is shutting down. */

@@ -4,6 +4,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.internal.directory.MembershipReport;
 import io.omnipaxos.internal.directory.NodeProfile;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.Fingerprint;
@@ -106,7 +107,11 @@ final class RecordedMessages {
 
     /** Returns the messages to record for a new release. */
     static Map<String, Message> current() {
-        return ofFourthRelease();
+        Map<String, Message> all = ofFourthRelease();
+        NodeProfile profile = new NodeProfile(
+                "größe-1", "2.7.1", -5, 1L << 40, new MembershipReport(BARE, true, List.of(2L, 40L), FULL, 69_998));
+        all.put("announcement, with a membership", new Announcement("0.4.0", 3, 3, false, 7, 0, profile));
+        return all;
     }
 
     private static Map<String, Message> ofFourthRelease() {

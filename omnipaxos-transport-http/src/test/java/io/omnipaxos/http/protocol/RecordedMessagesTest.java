@@ -74,6 +74,18 @@ class RecordedMessagesTest {
         }
     }
 
+    @Test
+    void theReleaseSkipsTheMembershipOfAnAnnouncement() throws Exception {
+        assumeThat(version).isIn("0.4.0", "0.5.0");
+        Batch batch = RecordedMessages.batchOf(RecordedMessages.current().get("announcement, with a membership"));
+
+        assertThat(codec.decode(codec.encode(batch))).isEqualTo(batch);
+        try (ReleasedNode release = new ReleasedNode(version)) {
+            assertThat(release.passOnMessages(codec.encode(batch)))
+                    .isEqualTo(recorded.get("announcement, with a profile"));
+        }
+    }
+
     /** It would store the command as a plain one, and leave the service out of its snapshots. */
     @Test
     void aReleaseWithoutServicesNeverAcceptsAnAddressedCommand() throws Exception {

@@ -44,10 +44,10 @@ public final class SampleProcess implements AutoCloseable {
     }
 
     public int port() {
-return port;
-}
+        return port;
+    }
 
-public SampleHttp http() {
+    public SampleHttp http() {
         return http;
     }
 
