@@ -7,8 +7,8 @@ import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.transport.Transport;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -28,7 +28,7 @@ final class ConfiguredMembership {
     private final Set<Long> reached = ConcurrentHashMap.newKeySet();
 
     /** An initial configuration stores no URLs, and edited properties lack those of the members that leave. */
-    private final SortedMap<Long, String> addresses = new TreeMap<>();
+    private final NavigableMap<Long, String> addresses = new TreeMap<>();
 
     private @Nullable MembershipReport own;
     private @Nullable ClusterConfiguration agreed;
