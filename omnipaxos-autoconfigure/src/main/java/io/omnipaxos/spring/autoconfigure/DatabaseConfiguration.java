@@ -51,6 +51,7 @@ class DatabaseConfiguration {
             "join",
             "single-node",
             "configuration-id",
+            "reconfigure-from-peers",
             "election",
             "tick-interval",
             "election-tick-timeout",

@@ -32,9 +32,13 @@ import io.omnipaxos.spring.transport.HttpTransportSettings;
 import io.omnipaxos.spring.transport.MembersClient;
 import io.omnipaxos.spring.validation.ShutdownBudget;
 import io.omnipaxos.statemachine.StateMachine;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -128,12 +132,12 @@ class NodeConfiguration {
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities) {
         // An application's own storage may pass to another process after one ordinary lease.
-        boolean builtInStorage = beanFactory.containsBean("omniPaxosStorageFactory");
-        NodeOptions options = new NodeOptions(
-                builtInStorage
-                        ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
-                        : Duration.ZERO);
+        Duration extendedLease = beanFactory.containsBean("omniPaxosStorageFactory")
+                ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
+                : Duration.ZERO;
         Supplier<NodeFactory.Maker> makers = () -> {
+            NodeOptions options = new NodeOptions(
+                    extendedLease, peers(omniPaxosNodeSettings, omniPaxosConnectionDetails, omniPaxosDerivedSettings));
             Services services = omniPaxosServices.forStart();
             List<NodeObserver> allObservers = observers.orderedStream().toList();
             return (settings, storage, transport) -> new OmniPaxosNode(
@@ -162,6 +166,21 @@ class NodeConfiguration {
                                 true,
                                 sharesPort,
                                 List.of(DeploymentChecks.class, StorageFactory.class, TransportFactory.class)));
+    }
+
+    private static NodeOptions.@Nullable Peers peers(
+            NodeSettings node, OmniPaxosConnectionDetails details, DerivedSettings settings) {
+        if (details.join() != null) {
+            return null;
+        }
+        SortedMap<Long, String> urls = new TreeMap<>();
+        for (long pid : node.configuration().nodes()) {
+            URI url = settings.peerUrl(pid, details.url(pid));
+            if (url != null) {
+                urls.put(pid, url.toString());
+            }
+        }
+        return new NodeOptions.Peers(urls, settings.properties().reconfigureFromPeers());
     }
 
     @Bean

@@ -43,6 +43,10 @@ public final class SampleProcess implements AutoCloseable {
         process = ChildProcess.start(new ProcessBuilder(command), log);
     }
 
+    public int port() {
+        return port;
+    }
+
     public SampleHttp http() {
         return http;
     }
