@@ -482,6 +482,9 @@ enum Mutation {
         if (name().startsWith("LONG_WORK_")) {
             return "simulation.LongWorkSimulation";
         }
+        if (name().startsWith("ROLLOUT_")) {
+            return "simulation.MembershipSimulation";
+        }
         if (name().startsWith("SLOT_")) {
             return "database.LockSimulation";
         }

@@ -32,8 +32,13 @@ final class RequestThreadsFilter implements Filter {
     private final SingletonSupplier<RequestThreads> threads;
 
     RequestThreadsFilter(ApplicationContext context, Supplier<RestartableNode> node, Supplier<Duration> lease) {
-        this.threads = SingletonSupplier.of(
-                () -> new RequestThreads(maxThreads(context), () -> node.get().status().filter(status -> isCutOff(status, lease.get())).isPresent(), System::nanoTime));
+        this.threads = SingletonSupplier.of(() -> new RequestThreads(
+                maxThreads(context),
+                () -> node.get()
+                        .status()
+                        .filter(status -> isCutOff(status, lease.get()))
+                        .isPresent(),
+                System::nanoTime));
     }
 
     @Override
@@ -61,7 +66,9 @@ final class RequestThreadsFilter implements Filter {
                 .map(NodeStatus.PeerStatus::pid)
                 .toList();
         Quorums quorums = status.configuration().quorums();
-        return leader.pid() == status.pid() ? quorums.nodes() - silent.size() < quorums.write() : silent.contains(leader.pid());
+        return leader.pid() == status.pid()
+                ? quorums.nodes() - silent.size() < quorums.write()
+                : silent.contains(leader.pid());
     }
 
     /** The pool itself also reflects customizers, and the threads that Jetty takes for its connectors. */

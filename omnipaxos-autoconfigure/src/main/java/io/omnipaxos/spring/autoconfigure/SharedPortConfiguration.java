@@ -47,9 +47,15 @@ class SharedPortConfiguration {
 
     @Bean
     FilterRegistrationBean<RequestThreadsFilter> omniPaxosRequestThreadsFilter(
-            ApplicationContext context, ObjectProvider<RestartableNode> omniPaxosNode, ObjectProvider<NodeSettings> omniPaxosNodeSettings) {
-        FilterRegistrationBean<RequestThreadsFilter> registration = new FilterRegistrationBean<>(
-                new RequestThreadsFilter(context, SingletonSupplier.of(omniPaxosNode::getObject)::obtain, SingletonSupplier.of(() -> omniPaxosNodeSettings.getObject().leaseDuration())::obtain));
+            ApplicationContext context,
+            ObjectProvider<RestartableNode> omniPaxosNode,
+            ObjectProvider<NodeSettings> omniPaxosNodeSettings) {
+        FilterRegistrationBean<RequestThreadsFilter> registration =
+                new FilterRegistrationBean<>(new RequestThreadsFilter(
+                        context,
+                        SingletonSupplier.of(omniPaxosNode::getObject)::obtain,
+                        SingletonSupplier.of(
+                                () -> omniPaxosNodeSettings.getObject().leaseDuration())::obtain));
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
         return registration;
     }

@@ -94,14 +94,16 @@ class RequestThreadsTests {
 
     @ParameterizedTest
     @CsvSource({"1, 100, 600, false", "1, 600, 600, true", "2, 100, 600, false", "2, 600, 100, true"})
-    void aKnownLeaderWhoseHeartbeatsAreMissingCountsAsLost(long leader, long silenceOf2, long silenceOf3, boolean cutOff) {
+    void aKnownLeaderWhoseHeartbeatsAreMissingCountsAsLost(
+            long leader, long silenceOf2, long silenceOf3, boolean cutOff) {
         NodeStatus status = mock();
         given(status.pid()).willReturn(1L);
         given(status.leader()).willReturn(new Leader(leader, new Ballot(1, 1, 0, leader)));
         given(status.configuration()).willReturn(new ClusterConfiguration(1, List.of(1L, 2L, 3L), Quorums.majority(3)));
         given(status.peers()).willReturn(List.of(silentFor(2, silenceOf2), silentFor(3, silenceOf3)));
 
-        assertThat(RequestThreadsFilter.isCutOff(status, Duration.ofMillis(500))).isEqualTo(cutOff);
+        assertThat(RequestThreadsFilter.isCutOff(status, Duration.ofMillis(500)))
+                .isEqualTo(cutOff);
     }
 
     private static NodeStatus.PeerStatus silentFor(long pid, long millis) {
