@@ -36,6 +36,7 @@ class FailbackHandoverTest {
             processes.add(started);
             return List.of();
         };
+        cluster.options = LongRun.OPTIONS;
         cluster.start();
         leader = Clusters.leader(simulation);
         process = processes.stream()
@@ -84,6 +85,21 @@ class FailbackHandoverTest {
         assertThat(next).isNotSameAs(leader);
         assertThat(records).isEqualTo(choice ? List.of("choice " + next.pid()) : List.of());
         assertThat(leadership.isHealthy()).isEqualTo(choice);
+    }
+
+    @Test
+    void pauseDuringTheDrainInterruptsNoRun() {
+        LongRun run = new LongRun(local);
+        failBack();
+        simulation.run(timeouts(2));
+
+        cluster.perform(ActionKind.PAUSE, leader.pid());
+        simulation.run(timeouts(2));
+        cluster.perform(ActionKind.RESUME, leader.pid());
+        simulation.run(timeouts(30));
+
+        assertThat(run.wasInterrupted()).isFalse();
+        assertThat(run.isIntact()).isTrue();
     }
 
     @Test

@@ -150,6 +150,10 @@ public final class ClusterLeadership implements Grantor {
         sparesRunsUntilNanos = nowNanos + Math.max(MIN_SPARING_DRAIN.toNanos(), wait.elapsedNanos(nowNanos));
     }
 
+    public boolean sparesRuns() {
+        return sparesRunsUntilNanos != null;
+    }
+
     /** Starts the drain timeout of a handover that {@linkplain #spareRuns spares runs}. */
     public void limitHandover() {
         sparesRunsUntilNanos = null;
