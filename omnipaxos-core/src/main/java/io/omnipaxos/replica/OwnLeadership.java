@@ -426,6 +426,13 @@ final class OwnLeadership {
         }
     }
 
+    /** The release in progress has lost its purpose, so this node continues with a higher ballot if it still leads. */
+    void standAgainAfterRelease() {
+        if (leads()) {
+            standsAgainAbove = Ballot.max(parts.paxos().promised(), parts.paxos().highestRefusal());
+        }
+    }
+
     /** Above which ballot this node is to stand again at once, null if it is not. Asked once for each release. */
     @Nullable
     Ballot takeStandsAgainAbove() {

@@ -226,7 +226,8 @@ final class Reconfiguration {
         long staying =
                 voters.stream().filter(pid -> !parts.workload().isStopping(pid)).count();
         Quorums quorums = parts.configuration().quorums();
-        return !configured && staying < voters.size() && staying + 1 < Math.max(quorums.read(), quorums.write());
+        boolean urgent = !configured || parts.peers().stream().anyMatch(this::hasCaughtUp);
+        return urgent && staying < voters.size() && staying + 1 < Math.max(quorums.read(), quorums.write());
     }
 
     /** All work has ended: takes the last entry of this configuration, null if none is wanted. */
@@ -238,6 +239,7 @@ final class Reconfiguration {
         }
         if (configured && !isAgreed(next)) {
             giveUp("the agreement ended during the drain");
+            own.standAgainAfterRelease();
             return null;
         }
         if (asked) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -230,6 +231,61 @@ class ConfiguredMembershipTest {
         deployment.run(3);
 
         assertThat(THREE.nodes()).map(deployment::advice).containsOnlyNulls();
+    }
+
+    @Test
+    void halfOfTheMembersAreNoMajority() {
+        complete(file(2, 1, 2, 3, 4), 4, 3, 2, 1);
+
+        deployment.roll(file(3, 1, 2), 1, 2);
+
+        assertAdvice(1, "majority");
+    }
+
+    @Test
+    void briefLapseDuringTheDrainKeepsTheChange() {
+        LongRun run = runThatDelaysTheChange(true);
+        deployment.run(1);
+        SimulatedNode leader = deployment.leader();
+        deployment.perform(ActionKind.PAUSE, leader.pid());
+        deployment.simulation.run(
+                leader.node().leadership().leaseRemaining().orElseThrow().plusMillis(10));
+        deployment.perform(ActionKind.RESUME, leader.pid());
+        deployment.run(4);
+        assertThat(run.isIntact()).isTrue();
+
+        run.end();
+        deployment.simulation.run(Clusters.timeouts(0.4));
+
+        assertThat(Clusters.configurationOf(leader)).isEqualTo(2);
+        deployment.awaitMembers(FIVE);
+    }
+
+    @Test
+    void leaderContinuesIfTheChangeIsDroppedAfterTheDrain() {
+        LongRun run = runThatDelaysTheChange(true);
+        SimulatedNode leader = deployment.leader();
+        deployment.stop(5);
+        deployment.run(3);
+
+        run.end();
+        deployment.run(0.4);
+
+        assertThat(deployment.simulation.leaders()).containsExactly(leader);
+    }
+
+    @Test
+    void shutdownAfterADiskLossDuringTheDrainKeepsTheQuorum() {
+        runThatDelaysTheChange(true);
+        List<Long> followers = THREE.peersOf(deployment.leader().pid());
+        deployment.perform(ActionKind.WIPE, followers.get(0));
+        deployment.run(6);
+        deployment.allowed = FIVE;
+
+        deployment.stop(followers.get(1));
+        deployment.run(10);
+
+        assertThat(deployment.simulation.leaders()).hasSize(1);
     }
 
     private void replaceDisk() {
