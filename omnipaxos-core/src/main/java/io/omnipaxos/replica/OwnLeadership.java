@@ -429,7 +429,8 @@ final class OwnLeadership {
     /** The release in progress has lost its purpose, so this node continues with a higher ballot if it still leads. */
     void standAgainAfterRelease() {
         if (leads()) {
-            standsAgainAbove = Ballot.max(parts.paxos().promised(), parts.paxos().highestRefusal());
+            standsAgainAbove =
+                    Ballot.max(parts.paxos().promised(), parts.paxos().highestRefusal());
         }
     }
 

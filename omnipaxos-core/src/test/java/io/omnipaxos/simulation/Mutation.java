@@ -468,11 +468,19 @@ enum Mutation {
     LONG_WORK_OVERLAP_WAITS_FOREVER("internal/tenure/IdleWait", " || ++generations > GENERATIONS", ""),
     LONG_WORK_DRAIN_SPARES_NO_RUN("internal/embedded/LeaderWorkload", "leadership.spareRuns(current, now);", ""),
     LONG_WORK_WAIT_IGNORES_STOPPING_VOTER("replica/Reconfiguration", " && !isQuorumLeaving()", ""),
-    LONG_WORK_DRAIN_IGNORES_STOPPING_VOTER("replica/Reconfiguration", "} else if (isQuorumLeaving()) {", "} else if (false) {"),
+    LONG_WORK_DRAIN_IGNORES_STOPPING_VOTER(
+            "replica/Reconfiguration", "} else if (isQuorumLeaving()) {", "} else if (false) {"),
     LONG_WORK_REQUESTED_CHANGE_WAITS("internal/embedded/LeaderWorkload", "requested || ", ""),
-    ROLLOUT_APPLIED_ID_QUALIFIES("internal/embedded/MembershipAgreement", "configured.id() > unchangedSince", "configured.id() >= unchangedSince"),
-    ROLLOUT_LAGGING_PEER_REVIVES_OLD_IDS("internal/embedded/ConfiguredMembership", "report.current().id() >= unchangedSince", "true"),
-    ROLLOUT_OLD_REPORT_COUNTS("internal/embedded/Announcements", "&& ticks - peer.receivedAtTick <= (long) RECENT * settings.electionTicks()", ""),
+    ROLLOUT_APPLIED_ID_QUALIFIES(
+            "internal/embedded/MembershipAgreement",
+            "configured.id() > unchangedSince",
+            "configured.id() >= unchangedSince"),
+    ROLLOUT_LAGGING_PEER_REVIVES_OLD_IDS(
+            "internal/embedded/ConfiguredMembership", "report.current().id() >= unchangedSince", "true"),
+    ROLLOUT_OLD_REPORT_COUNTS(
+            "internal/embedded/Announcements",
+            "&& ticks - peer.receivedAtTick <= (long) RECENT * settings.electionTicks()",
+            ""),
     ROLLOUT_NOT_CHECKED_AFTER_THE_DRAIN("replica/Reconfiguration", "configured && !isAgreed(next)", "false");
 
     private final String[] edits;

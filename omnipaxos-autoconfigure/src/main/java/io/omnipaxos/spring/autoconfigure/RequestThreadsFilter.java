@@ -58,17 +58,19 @@ final class RequestThreadsFilter implements Filter {
      */
     static boolean isCutOff(NodeStatus status, Duration lease) {
         Leader leader = status.leader();
-        if (leader == null) {
-            return status.peers().stream().anyMatch(peer -> !peer.reachable());
-        }
         List<Long> silent = status.peers().stream()
                 .filter(peer -> peer.lastContact() == null || peer.lastContact().compareTo(lease) > 0)
                 .map(NodeStatus.PeerStatus::pid)
                 .toList();
         Quorums quorums = status.configuration().quorums();
-        return leader.pid() == status.pid()
-                ? quorums.nodes() - silent.size() < quorums.write()
-                : silent.contains(leader.pid());
+        boolean lacksQuorum = quorums.nodes() - silent.size() < quorums.write();
+        if (leader != null) {
+            return leader.pid() == status.pid() ? lacksQuorum : silent.contains(leader.pid());
+        }
+        // A handover is brief, and may coincide with a member that is down.
+        Duration leaderless = status.leaderless();
+        return (lacksQuorum || (leaderless != null && leaderless.compareTo(lease) > 0))
+                && status.peers().stream().anyMatch(peer -> !peer.reachable());
     }
 
     /** The pool itself also reflects customizers, and the threads that Jetty takes for its connectors. */

@@ -106,8 +106,20 @@ class RequestThreadsTests {
                 .isEqualTo(cutOff);
     }
 
+    @ParameterizedTest
+    @CsvSource({"100, false", "600, true"})
+    void aHandoverWhileAMemberIsDownRefusesNothing(long leaderlessMillis, boolean cutOff) {
+        NodeStatus status = mock();
+        given(status.leaderless()).willReturn(Duration.ofMillis(leaderlessMillis));
+        given(status.configuration()).willReturn(new ClusterConfiguration(1, List.of(1L, 2L, 3L), Quorums.majority(3)));
+        given(status.peers()).willReturn(List.of(silentFor(2, 100), silentFor(3, 60_000)));
+
+        assertThat(RequestThreadsFilter.isCutOff(status, Duration.ofMillis(500)))
+                .isEqualTo(cutOff);
+    }
+
     private static NodeStatus.PeerStatus silentFor(long pid, long millis) {
-        return new NodeStatus.PeerStatus(pid, true, Duration.ofMillis(millis), null, null, null, null);
+        return new NodeStatus.PeerStatus(pid, millis < 1000, Duration.ofMillis(millis), null, null, null, null);
     }
 
     @Test

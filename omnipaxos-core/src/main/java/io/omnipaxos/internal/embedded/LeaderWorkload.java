@@ -87,7 +87,8 @@ final class LeaderWorkload implements Workload {
             leadership.local().awaitedWork().forEach(AdmittedWork::dependOnToken);
         }
         // A lease that lapses during a drain does not resume.
-        boolean draining = (wait != null || leadership.sparesRuns()) && leadership.local().isHandingOver();
+        boolean draining =
+                (wait != null || leadership.sparesRuns()) && leadership.local().isHandingOver();
         boolean before = needsExtendedLease;
         needsExtendedLease = extendedLeaseNanos > 0
                 && leadership
