@@ -393,11 +393,13 @@ public final class MessageWriter
                     .number("uptimeMillis", profile.uptimeMillis());
             MembershipReport report = profile.membership();
             if (report != null) {
-                out.name("membership").map().flag("enabled", report.enabled());
+                out.name("membership").map();
                 EntryWriter.configuration(out, "configured", report.configured());
-                EntryWriter.configuration(out, "current", report.current());
-                out.name("unreached").list(report.unreached().size());
+                out.flag("enabled", report.enabled())
+                        .name("unreached")
+                        .list(report.unreached().size());
                 report.unreached().forEach(out::number);
+                EntryWriter.configuration(out, "current", report.current());
                 out.number("unchangedSince", report.unchangedSince()).end();
             }
             out.end();

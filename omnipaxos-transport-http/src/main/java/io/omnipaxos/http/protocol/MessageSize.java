@@ -1,7 +1,10 @@
 package io.omnipaxos.http.protocol;
 
+import io.omnipaxos.internal.directory.MembershipReport;
+import io.omnipaxos.internal.directory.NodeProfile;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.StopSign;
+import io.omnipaxos.message.LearningMessage.Announcement;
 import io.omnipaxos.message.LearningMessage.Decided;
 import io.omnipaxos.message.LearningMessage.Fingerprints;
 import io.omnipaxos.message.LearningMessage.Handshake;
@@ -69,6 +72,13 @@ public final class MessageSize {
         }
         if (message instanceof SessionAges ages) {
             return MESSAGE + (long) SESSION_AGE * ages.ageNanos().size();
+        }
+        NodeProfile profile = message instanceof Announcement announcement ? announcement.profile() : null;
+        MembershipReport report = profile == null ? null : profile.membership();
+        if (report != null) {
+            return MESSAGE
+                    + (long) MEMBER * report.unreached().size()
+                    + entries(List.of(new StopSign(report.configured(), 0), new StopSign(report.current(), 0)));
         }
         return MESSAGE;
     }
