@@ -59,8 +59,8 @@ class NodeActionsTests {
     void reachALeaderThatIsAlreadyDraining() {
         leadership.drain();
 
-        assertRefused(act("resign", NONE), 503, "try again later");
-        assertRefused(act("transfer", TO_2), 503, "try again later");
+        assertRefused(act("resign", NONE), 503, "node 1 does not lead");
+        assertRefused(act("transfer", TO_2), 503, "node 1 does not lead");
         assertThat(leadership.resignations).hasValue(2);
     }
 
