@@ -25,15 +25,20 @@ function notify(button, tone, text) {
   }
 }
 
+let answer;
+
 /** The button that changes nothing comes first, and so has the focus. */
-function confirm({ question, consequence, label, confirmLabel = label, isDestructive }) {
+async function confirm({ question, consequence, label, confirmLabel = label, isDestructive }) {
+  // The browser delays the close event of the previous question, which would otherwise answer this one.
+  await answer;
   const dialog = byId('confirm');
   dialog.replaceChildren(h('h2', { id: 'confirm-title' }, question), h('p', { id: 'confirm-text' }, consequence), h('div.buttons',
     h('button', { type: 'button', onclick: () => dialog.close('no') }, 'Go back'),
     h(isDestructive ? 'button.primary.danger' : 'button.primary', { type: 'button', onclick: () => dialog.close('yes') }, confirmLabel)));
   dialog.returnValue = 'no';
   dialog.showModal();
-  return new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true }));
+  answer = new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true }));
+  return answer;
 }
 
 function explain(failure, { endpoint }) {

@@ -266,6 +266,19 @@ class LiveViewPageTests {
     }
 
     @Test
+    void aQuestionThatIsReopenedAtOnceCanBeConfirmed() throws Exception {
+        visit("#locks");
+        view.click("#locks", "Release");
+        view.awaitText("dialog[open]", "Go back");
+
+        browser.evaluate("document.querySelector('dialog').close(); document.querySelector('#locks button').click()");
+        view.click("dialog[open]", "Release");
+
+        view.awaitText("#outcome", "Continues");
+        assertThat(ACTIONS).hasSize(1);
+    }
+
+    @Test
     void theFocusStaysNearbyWhenAnActionRemovesItsButton() throws Exception {
         visit("#locks");
         view.focus("#locks button");
