@@ -50,7 +50,7 @@ public class QuartzApplication {
     Trigger hourly(JobDetail report) {
         return TriggerBuilder.newTrigger()
                 .forJob(report)
-                .withSchedule(SimpleScheduleBuilder.repeatHourlyForever())
+                .withSchedule(SimpleScheduleBuilder.repeatHourlyForever().withMisfireHandlingInstructionFireNow())
                 .build();
     }
 }
