@@ -588,6 +588,7 @@ public final class Coordinator implements SessionService {
         @Override
         public void sessionsChanged() {
             if (isCurrent() && keeper != null) {
+                locks.slots.sessionsChanged();
                 keeper.sessionsChanged();
             }
         }

@@ -2,6 +2,7 @@ package io.omnipaxos.coordination;
 
 import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.tenure.BoundFence;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.WorkContext;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The names and locks of one coordinator that a thread has bound or inherited. */
 final class Fences {
@@ -19,19 +21,31 @@ final class Fences {
     private static final long[] NONE = {};
 
     /** @param closed whether its scope has ended, so that only inherited contexts still have it */
-    private record Bound(Fences owner, Fence fence, LongSupplier assignment, AtomicBoolean closed) {}
+    private record Bound(
+            Fences owner, Fence fence, @Nullable LockClaim lock, LongSupplier assignment, AtomicBoolean closed)
+            implements BoundFence {
+
+        @Override
+        public Fence reveal() {
+            return lock == null ? fence : new Fence(fence.kind(), fence.name(), lock.fencingToken());
+        }
+    }
 
     Admission.Scope bind(Fence name, Admissions admissions) {
-        return bind(name, () -> {
+        return bind(name, null, () -> {
             long unused = admissions.boundTokenOrNone();
             return name.token();
         });
     }
 
+    Admission.Scope bind(LockClaim lock) {
+        return bind(new Fence(Fence.Kind.LOCK, lock.key(), lock.grantToken()), lock, lock::assignmentForCommand);
+    }
+
     /** @param assignment is asked before each command, and returns the number under which the log knows the grant */
     @SuppressWarnings("deprecation")
-    Admission.Scope bind(Fence fence, LongSupplier assignment) {
-        Bound bound = new Bound(this, fence, assignment, new AtomicBoolean());
+    private Admission.Scope bind(Fence fence, @Nullable LockClaim lock, LongSupplier assignment) {
+        Bound bound = new Bound(this, fence, lock, assignment, new AtomicBoolean());
         Admission.Scope scope =
                 fence.kind() == Fence.Kind.LOCK ? Nesting.enterLock(bound, fence.name()) : Nesting.enter(bound);
         return () -> {
@@ -41,19 +55,28 @@ final class Fences {
     }
 
     Optional<Fence> innermost() {
-        return visible().findFirst();
+        return visible().findFirst().map(Bound::reveal);
+    }
+
+    /** Returns the {@linkplain LockClaim#owner owner} of a lock that the calling thread requests. */
+    Object lockOwner() {
+        Optional<LockClaim> enclosing = WorkContext.current().isEmpty()
+                ? Optional.empty()
+                : visible().flatMap(bound -> Stream.ofNullable(bound.lock())).findFirst();
+        return enclosing.map(lock -> lock.owner).orElseGet(Thread::currentThread);
     }
 
     Optional<String> innermostName() {
         return visible()
+                .map(Bound::fence)
                 .filter(fence -> fence.kind() == Fence.Kind.LEADERSHIP)
                 .findFirst()
                 .map(Fence::name);
     }
 
     /** The innermost first. The cluster's leadership hides the names and locks that enclose it. */
-    private Stream<Fence> visible() {
-        return Nesting.bindings().takeWhile(this::isOwn).map(binding -> ((Bound) binding).fence());
+    private Stream<Bound> visible() {
+        return Nesting.bindings().takeWhile(this::isOwn).map(Bound.class::cast);
     }
 
     private boolean isOwn(Object binding) {
@@ -89,6 +112,7 @@ final class Fences {
 
     private static List<Long> numbers(Bound bound) {
         long assignment = bound.assignment().getAsLong();
-        return assignment < 0 ? List.of(bound.fence().token(), assignment) : List.of(assignment);
+        LockClaim lock = bound.lock();
+        return assignment < 0 && lock != null ? List.of(lock.knownToken(), assignment) : List.of(assignment);
     }
 }

@@ -1,5 +1,6 @@
 package io.omnipaxos.coordination;
 
+import io.omnipaxos.apply.Session;
 import io.omnipaxos.coordination.LockRelease.Outcome;
 import io.omnipaxos.internal.service.LockEntry;
 import io.omnipaxos.internal.slots.Slot;
@@ -34,8 +35,13 @@ final class ForcedRelease {
     private final Locks locks;
     private final String key;
     private final long expectedToken;
-    private final long deadlineNanos;
-    private boolean markedInSlot;
+    private long deadlineNanos;
+
+    /** The claim that was marked in its slot, or 0. */
+    private long markedClaim;
+
+    /** That of the acquisition that was revoked in the log. If that has a slot, it is its claim. */
+    private long revokedAssignment;
 
     ForcedRelease(
             Attachment attachment,
@@ -53,24 +59,57 @@ final class ForcedRelease {
     }
 
     void begin() {
-        then(attachment.log.readBarrier(), () -> afterReadingSlots(this::revokeOnceAttemptsHavePassed));
+        then(attachment.log.readBarrier(), () -> afterReadingSlots(this::choose));
     }
 
-    private void revokeOnceAttemptsHavePassed() {
+    private void choose() {
+        Slot contested = expectedToken == 0 ? locks.contestedSlot(key) : null;
         if (locks.slots.lacksTable()) {
             fail(new AppendException(AppendException.Outcome.NO_LEADER, "Nothing was released: " + Locks.NO_TABLE));
-        } else if (expectedToken == 0
-                && locks.slots.find(key) != null
-                && table.get().locks().isTaken(key)) {
-            Future<?> unused = attachment.later(LockClaim.ATTEMPT_NANOS, () -> afterReadingSlots(this::revoke));
+        } else if (contested != null) {
+            long limit =
+                    attachment.host.nanos() + attachment.node.leaseDuration().toNanos() / 2;
+            revokeIfItStays(contested, renewalsOf(contested), limit);
         } else {
-            revoke();
+            revoke(expectedToken);
         }
     }
 
-    private void revoke() {
-        LockEntry lock = locks.find(key, expectedToken);
-        if (lock == null || (expectedToken != 0 && expectedToken != lock.token())) {
+    /**
+     * A process that is running frees the slot of a request that gives way. If the slot is freed or its process is silent, the log's
+     * request may be the holder or its successor, so the operator must name the token.
+     */
+    private void revokeIfItStays(Slot slot, long renewals, long limitNanos) {
+        boolean isRunning = renewalsOf(slot) > renewals;
+        deadlineNanos += SlotClaim.ATTEMPT_NANOS;
+        Future<?> unused = attachment.later(
+                SlotClaim.ATTEMPT_NANOS,
+                () -> afterReadingSlots(() -> {
+                    Slot found = locks.slots.find(key);
+                    LockEntry listed = locks.find(key);
+                    // Their ages must not contradict that.
+                    boolean stays = found != null
+                            && found.claim() == slot.claim()
+                            && listed != null
+                            && listed.token() == slot.token();
+                    if (stays && isRunning) {
+                        revoke(slot.token());
+                    } else if (stays && attachment.host.nanos() < limitNanos) {
+                        revokeIfItStays(slot, renewals, limitNanos);
+                    } else {
+                        refuse();
+                    }
+                }));
+    }
+
+    private long renewalsOf(Slot slot) {
+        Session session = table.get().sessions().get(slot.session());
+        return session == null ? 0 : locks.slots.port().renewalCounter(session.owner());
+    }
+
+    private void revoke(long token) {
+        LockEntry lock = locks.find(key, token);
+        if (lock == null || (token != 0 && token != lock.token())) {
             refuse();
             return;
         }
@@ -81,6 +120,7 @@ final class ForcedRelease {
             revokeInSlot(slot, status, SLOT_ATTEMPTS);
             return;
         }
+        revokedAssignment = table.get().locks().assignment(key);
         CompletableFuture<Committed> appended = revokeInLog(lock);
         then(appended, () -> {
             if (SessionTable.wasRevoked(appended.join().result())) {
@@ -99,7 +139,7 @@ final class ForcedRelease {
 
     /** The holder sees the mark with its next idle poll. */
     private void revokeInSlot(Slot slot, LockStatus status, int attempts) {
-        markedInSlot = true;
+        markedClaim = slot.claim();
         locks.slots.port().change(SlotChange.revoke(slot));
         afterReadingSlots(() -> {
             Slot found = locks.slots.find(key);
@@ -153,8 +193,8 @@ final class ForcedRelease {
         LockEntry logged = table.get().locks().find(key);
         Slot slot = locks.slots.find(key);
         if ((logged == null || logged.session() == 0 || logged.token() != token)
-                && (slot == null || slot.token() != token)) {
-            if (markedInSlot) {
+                && (slot == null || (slot.token() != token && slot.claim() != revokedAssignment))) {
+            if (markedClaim != 0) {
                 then(attachment.log.readBarrier(), () -> freeIfKept(lock, token));
             } else {
                 finish(Outcome.RELEASED, lock);
@@ -169,7 +209,7 @@ final class ForcedRelease {
     /** The holder may have kept the key before it saw the mark in its slot. */
     private void freeIfKept(LockStatus lock, long token) {
         LockEntry kept = table.get().locks().find(key);
-        if (kept != null && kept.token() == token) {
+        if (kept != null && (kept.token() == token || table.get().locks().assignment(key) == markedClaim)) {
             then(revokeInLog(kept), () -> finish(Outcome.RELEASED, lock));
         } else {
             finish(Outcome.RELEASED, lock);

@@ -1,13 +1,13 @@
 package io.omnipaxos.coordination;
 
 import io.omnipaxos.internal.concurrent.ClusterWaits;
-import io.omnipaxos.internal.slots.Slot;
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.internal.tenure.SessionBound;
 import io.omnipaxos.leadership.Admission;
-import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.node.AppendException;
+import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.service.session.LockTable;
 import io.omnipaxos.service.session.SessionCommand;
 import io.omnipaxos.service.session.SessionCommand.LockAction;
@@ -26,17 +26,15 @@ import org.slf4j.LoggerFactory;
  * One request for a lock, until neither the log nor a slot has it. Except for the methods of
  * {@link FencedLock}, used under the monitor.
  */
-final class LockClaim implements FencedLock, SessionBound {
+final class LockClaim implements GrantedLock, SessionBound {
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
-    private static final long MIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
-    /** A slot that is taken for this long has a holder. A request that only gives way to the log frees it sooner. */
-    static final long ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
     final SessionLease session;
     final LockTable.Request request;
+
+    /** The same for locks that may be nested: the requesting thread, or the owner of the lock that was bound to it. */
+    final Object owner;
 
     private final Locks locks;
     private final String key;
@@ -59,19 +57,22 @@ final class LockClaim implements FencedLock, SessionBound {
     /** Whether a command of this request was sent. */
     private boolean logged;
 
-    /** Whether its key's slot was seen without that key, while the log had this request (rule 3). */
-    private boolean slotClear;
+    /** The token under which the log keeps the key if the session ends. */
+    private long lastLoggedToken;
 
-    /** The claim that was last seen to hold the key's slot, or 0, and since when. */
-    private long blocker;
+    /** Exists while the request is in the log and not granted. */
+    private @Nullable SlotWait slotWait;
 
-    private long blockedSinceNanos;
+    /** Whether the token of the grant is above those of all earlier grants, for any key. */
+    private boolean inLogOrder;
 
-    /** Whether the log was told not to keep the key, because this request may end before it has held it. */
-    private boolean keepWithdrawn;
+    /** The token that the application sees, or 0 until it is fixed. */
+    private volatile long visibleToken;
 
-    /** Whether the request is being taken out of the log, to decide on a refusal. It must not be granted meanwhile. */
-    private boolean withdrawing;
+    /** Exists from when that token is needed. */
+    private @Nullable CompletableFuture<Long> fixing;
+
+    private volatile boolean tokenWasRead;
 
     private Locks.@Nullable Call call;
     private @Nullable Future<?> timer;
@@ -86,7 +87,8 @@ final class LockClaim implements FencedLock, SessionBound {
         ENDED
     }
 
-    LockClaim(Locks locks, SessionLease session, LockTable.Request request, String key) {
+    LockClaim(Locks locks, SessionLease session, LockTable.Request request, String key, Object owner) {
+        this.owner = owner;
         this.locks = locks;
         this.session = session;
         this.request = request;
@@ -105,7 +107,7 @@ final class LockClaim implements FencedLock, SessionBound {
     }
 
     void begin() {
-        if (call != null && !locks.slots.attempt(this)) {
+        if (call != null && !locks.slots.attempt(this, locks.tokens.isExpected(key))) {
             askLog();
         }
     }
@@ -116,7 +118,7 @@ final class LockClaim implements FencedLock, SessionBound {
         }
         if (!logged) {
             logged = true;
-            blockedSinceNanos = session.attachment.host.nanos();
+            slotWait = new SlotWait(this, locks);
             locks.slots.watch(this);
         }
         send(waits() ? LockAction.WAIT : LockAction.TRY, this::responded);
@@ -160,11 +162,18 @@ final class LockClaim implements FencedLock, SessionBound {
         }
     }
 
-    void timedOut() {
+    boolean hasCaller() {
+        return call != null;
+    }
+
+    void retry(Throwable failure) {
         if (call != null) {
-            locks.retry(
-                    call, new AppendException(AppendException.Outcome.UNKNOWN, "the database did not respond in time"));
+            locks.retry(call, failure);
         }
+    }
+
+    void timedOut() {
+        retry(new AppendException(AppendException.Outcome.UNKNOWN, "the database did not respond in time"));
     }
 
     void granted(SlotClaim held, long slotToken) {
@@ -178,93 +187,34 @@ final class LockClaim implements FencedLock, SessionBound {
         cancelTimer();
         assignment = grantedAssignment;
         token = grantedToken;
+        lastLoggedToken = grantedToken;
+        slotWait = null;
         changeTo(State.HELD);
+        if (locks.slots.isInUse()) {
+            locks.tokens.granted(this);
+        } else {
+            visibleToken = grantedToken;
+            tokenWasRead = true;
+        }
         locks.finish(caller, this);
     }
 
-    /** A view shows the key's slot without that key. That counts only if the view also has this request in the log. */
-    void slotIsClear() {
-        if (!withdrawing
-                && (locks.table().token(key, request) != 0 || locks.table().isWaiting(key, request))) {
-            slotClear = true;
-            locks.slots.withdraw(this);
-            reconcile();
+    void slotIsClear(SlotLocks.Pending pending) {
+        if (slotWait != null) {
+            slotWait.slotIsClear(pending);
         }
     }
 
-    private boolean waitsForSlot() {
-        return !slotClear && (locks.slots.isInUse() || locks.slots.lacksTable());
-    }
-
-    /** The log has granted the key, but its slot may still hold it. */
-    private void awaitSlot(Locks.Call caller) {
-        long now = session.attachment.host.nanos();
-        Slot found = locks.slots.find(key);
-        long holder = found != null && locks.slots.hasHolder(found) ? found.claim() : 0;
-        blockedSinceNanos = holder == blocker ? blockedSinceNanos : now;
-        blocker = holder;
-        if (found != null && isKept() && !keepWithdrawn) {
-            keepWithdrawn = true;
-            CompletableFuture<?> unused = session.attachment.append(command(LockAction.KEEP, 0));
-        }
-        boolean heldHere = found != null && locks.slots.isHeldHere(found);
-        long remaining = caller.remainingNanos();
-        if (remaining <= 0 && heldHere) {
-            foundTaken();
-        } else if (remaining <= 0 && holder != 0 && now - blockedSinceNanos >= ATTEMPT_NANOS) {
-            withdraw();
-        } else if (-remaining >= session.attachment.node.appendTimeout().toNanos()) {
-            timedOut();
-        } else {
-            long interval = heldHere ? Long.MAX_VALUE : Math.max(MIN_POLL_NANOS, (now - blockedSinceNanos) / 10);
-            setTimer(Math.min(interval, remaining > 0 ? remaining : ATTEMPT_NANOS), () -> {
-                session.attachment.log.poll(interval / 2);
-                responded(null);
-            });
-        }
-    }
-
-    /** The slot's request may be giving way, and the log would refuse it because of this one. So this one leaves the log first. */
-    private void withdraw() {
-        cancelTimer();
-        withdrawing = true;
-        session.attachment.append(command(LockAction.RELEASE, 0), failure -> {
-            if (call != null && failure != null) {
-                locks.retry(call, failure);
-            } else if (call != null) {
-                setTimer(session.attachment.node.appendTimeout().toNanos(), this::timedOut);
-                session.attachment.after(locks.slots.refresh(), none -> refuseIfStillBlocked());
-            }
-        });
-    }
-
-    private void refuseIfStillBlocked() {
-        cancelTimer();
-        withdrawing = false;
-        keepWithdrawn = false;
-        Slot found = locks.slots.find(key);
-        if (found != null && found.claim() == blocker) {
-            responded(null);
-        } else {
-            askLog();
-        }
-    }
-
-    private void keepAgain() {
-        cancelTimer();
-        send(LockAction.KEEP, failure -> {
-            if (failure == null) {
-                keepWithdrawn = false;
-                reconcile();
-            }
-            responded(failure);
-        });
+    /** Returns the token under which the log has this request as the holder, or 0. */
+    long loggedToken() {
+        return locks.table().token(key, request);
     }
 
     /** Called with the outcome of the request, or of its cancellation. */
-    private void responded(@Nullable Throwable failure) {
+    void responded(@Nullable Throwable failure) {
         Locks.Call caller = call;
-        if (caller == null || withdrawing) {
+        SlotWait wait = slotWait;
+        if (caller == null || wait == null || wait.isWithdrawing()) {
             return;
         }
         locks.reportIfOrphaned(key);
@@ -274,15 +224,11 @@ final class LockClaim implements FencedLock, SessionBound {
             locks.polling.queued(session, key);
             // The log decides between the timeout and a grant.
             setTimer(caller.remainingNanos(), () -> send(LockAction.CANCEL, this::responded));
-        } else if (locks.table().token(key, request) == 0) {
+        } else if (loggedToken() == 0) {
             call = null;
             end();
             locks.finish(caller, null);
-        } else if (waitsForSlot()) {
-            awaitSlot(caller);
-        } else if (keepWithdrawn) {
-            keepAgain();
-        } else {
+        } else if (!wait.delays(caller)) {
             // It is granted, but must not be used before the session resumes.
             locks.retry(caller, new AppendException(AppendException.Outcome.NO_LEADER, Locks.SUSPENDED));
         }
@@ -290,14 +236,14 @@ final class LockClaim implements FencedLock, SessionBound {
 
     /** Acts on this request's state in the table. */
     void reconcile() {
-        long granted = locks.table().token(key, request);
-        Locks.Call caller = withdrawing ? null : call;
-        if (caller != null && granted != 0 && waitsForSlot()) {
-            awaitSlot(caller);
-        } else if (caller != null && granted != 0 && keepWithdrawn) {
-            keepAgain();
-        } else if (caller != null && granted != 0 && session.held() != null) {
-            grant(locks.table().assignment(key), granted);
+        long granted = loggedToken();
+        lastLoggedToken = granted == 0 ? lastLoggedToken : granted;
+        SlotWait wait = slotWait;
+        if (call != null && granted != 0 && wait != null) {
+            if (!wait.isWithdrawing() && !wait.delays(call) && session.held() != null) {
+                inLogOrder = !wait.isOvertaken(granted);
+                grant(locks.table().assignment(key), granted);
+            }
         } else if (slot == null && state == State.HELD && granted != token) {
             // Only a log that has lost entries takes a lock away from an open session.
             lostWithSession = true;
@@ -312,9 +258,10 @@ final class LockClaim implements FencedLock, SessionBound {
 
     void revoked() {
         if (state == State.HELD) {
+            locks.tokens.beforeLoss(this);
             abandon();
             String event = "Node " + session.attachment.label(session.attachment.node.pid()) + " lost lock "
-                    + Locks.quoted(key) + " with token " + token
+                    + Locks.quoted(key) + " with token " + knownToken()
                     + ": an operator released it. Work that still runs under it is no longer exclusive";
             LOG.warn("{}", event);
             session.attachment.log.lockReleasedByForce(event);
@@ -404,7 +351,7 @@ final class LockClaim implements FencedLock, SessionBound {
         lostWithSession |= state == State.HELD;
         answerRelease(false);
         if (released != null) {
-            locks.orphans.add(key, token, keepUntilMillis);
+            locks.orphans.add(key, lastLoggedToken, keepUntilMillis);
         }
         end();
         return caller;
@@ -418,6 +365,9 @@ final class LockClaim implements FencedLock, SessionBound {
 
     private void changeTo(State next) {
         locks.countHeld((next == State.HELD ? 1 : 0) - (state == State.HELD ? 1 : 0));
+        if (state == State.HELD) {
+            locks.tokens.ended(this);
+        }
         state = next;
         locks.slots.withdraw(this);
     }
@@ -433,7 +383,7 @@ final class LockClaim implements FencedLock, SessionBound {
         return slot == null || !slot.isHeld() ? command(LockAction.RELEASE) : record(slot, true);
     }
 
-    private void send(LockAction action, Consumer<@Nullable Throwable> outcome) {
+    void send(LockAction action, Consumer<@Nullable Throwable> outcome) {
         session.attachment.append(command(action), outcome);
     }
 
@@ -441,19 +391,23 @@ final class LockClaim implements FencedLock, SessionBound {
         return command(action, keepUntilMillis);
     }
 
-    private SessionCommand command(LockAction action, long keepUntil) {
+    SessionCommand command(LockAction action, long keepUntil) {
         return new SessionCommand.UpdateLock(
                 action, request.session(), request.number(), key, keepUntil, session.attachment.wallMillis());
     }
 
     private SessionCommand record(SlotClaim held, boolean release) {
+        return record(held, knownToken(), release);
+    }
+
+    private SessionCommand record(SlotClaim held, long recordedToken, boolean release) {
         logged = true;
         return new SessionCommand.RecordLock(
                 request.session(),
                 request.number(),
                 key,
                 held.id,
-                token,
+                recordedToken,
                 held.sinceMillis(),
                 keepUntilMillis,
                 session.attachment.wallMillis(),
@@ -461,20 +415,69 @@ final class LockClaim implements FencedLock, SessionBound {
     }
 
     /** The log learns of a lock in a slot just before the first command that it fences (rule 5). */
-    private long assignmentForCommand() {
+    long assignmentForCommand() {
         synchronized (locks.monitor) {
-            if (slot != null
-                    && slot.isHeld()
-                    && state == State.HELD
-                    && locks.table().token(key, request) == 0) {
-                CompletableFuture<?> unused = session.attachment.append(record(slot, false));
-            }
+            CompletableFuture<?> unused = enterInLog(knownToken());
             return assignment;
         }
     }
 
+    CompletableFuture<?> enterInLog(long recordedToken) {
+        return slot != null && slot.isHeld() && state == State.HELD && loggedToken() == 0
+                ? session.attachment.append(record(slot, recordedToken, false))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    boolean isInLogOrder() {
+        return inLogOrder;
+    }
+
+    /** Returns false if the visible token is fixed, or about to be. */
+    boolean beginFixing() {
+        boolean begins = fixing == null && visibleToken == 0;
+        fixing = begins ? new CompletableFuture<>() : fixing;
+        return begins;
+    }
+
+    /** Returns whether a token can still be drawn. If so, the release will follow the draw in the log. */
+    boolean continuesDrawing() {
+        if (session.held() == null || (slot != null && !slot.isHeld())) {
+            fixToken(token);
+        }
+        logged |= visibleToken == 0;
+        return visibleToken == 0;
+    }
+
+    /** Returns false if the visible token was fixed before. */
+    boolean fixToken(long fixed) {
+        if (visibleToken != 0) {
+            return false;
+        }
+        visibleToken = fixed;
+        if (fixing != null) {
+            fixing.complete(fixed);
+        }
+        return true;
+    }
+
+    /** As {@link #fencingToken()}, without blocking. The future is completed under the monitor. */
+    CompletableFuture<Long> readToken() {
+        synchronized (locks.monitor) {
+            if (!tokenWasRead) {
+                tokenWasRead = true;
+                locks.tokens.read(this);
+            }
+            return fixing == null ? CompletableFuture.completedFuture(visibleToken) : fixing.copy();
+        }
+    }
+
+    /** Returns the visible token, or that of the grant until it is fixed. Thread-safe. */
+    long knownToken() {
+        return visibleToken == 0 ? token : visibleToken;
+    }
+
     /** The task does not run if the timer is replaced or the state changes. */
-    private void setTimer(long delayNanos, Runnable task) {
+    void setTimer(long delayNanos, Runnable task) {
         cancelTimer();
         int own = timersCancelled;
         timer = session.attachment.later(delayNanos, () -> {
@@ -484,7 +487,7 @@ final class LockClaim implements FencedLock, SessionBound {
         });
     }
 
-    private void cancelTimer() {
+    void cancelTimer() {
         if (timer != null) {
             timer.cancel(false);
             timer = null;
@@ -498,8 +501,29 @@ final class LockClaim implements FencedLock, SessionBound {
     }
 
     @Override
-    public long fencingToken() {
+    public long grantToken() {
         return token;
+    }
+
+    @Override
+    public long fencingToken() {
+        if (tokenWasRead && visibleToken != 0) {
+            return visibleToken;
+        }
+        NodeSettings node = session.attachment.node;
+        // A draw ends with the lease, unless the caller itself keeps the log from being applied.
+        long limit = node.appendTimeout().plus(node.leaseDuration()).toNanos();
+        long read = readToken()
+                .completeOnTimeout(token, limit, TimeUnit.NANOSECONDS)
+                .join();
+        synchronized (locks.monitor) {
+            if (fixToken(read)) {
+                LOG.warn(
+                        "Lock {} may have a lower token than earlier locks on other keys, because the log did not respond in time",
+                        Locks.quoted(key));
+            }
+            return visibleToken;
+        }
     }
 
     @Override
@@ -527,7 +551,7 @@ final class LockClaim implements FencedLock, SessionBound {
 
     @Override
     public Admission.Scope bind() {
-        return locks.fences.bind(new Fence(Fence.Kind.LOCK, key, token), this::assignmentForCommand);
+        return locks.fences.bind(this);
     }
 
     @Override
@@ -555,6 +579,7 @@ final class LockClaim implements FencedLock, SessionBound {
             // A lock that was reported as lost still has its key.
             if (state == State.HELD) {
                 setTimer(Locks.nanos(delay), () -> {
+                    locks.tokens.beforeLoss(this);
                     CompletableFuture<Boolean> unused = releaseOnce();
                 });
             }
@@ -586,7 +611,7 @@ final class LockClaim implements FencedLock, SessionBound {
                 if (state == State.HELD) {
                     beginRelease();
                 } else if (session.hasEnded()) {
-                    locks.orphans.add(key, token, keepUntilMillis);
+                    locks.orphans.add(key, lastLoggedToken, keepUntilMillis);
                 }
             }
             return released;
@@ -595,6 +620,6 @@ final class LockClaim implements FencedLock, SessionBound {
 
     @Override
     public String toString() {
-        return "Lock '" + key + "' with token " + token;
+        return "Lock '" + key + "' with token " + knownToken();
     }
 }

@@ -54,6 +54,7 @@ final class Locks implements FencedLocks, Orphans {
     final GrantPolling polling;
     final OrphanedKeys orphans = new OrphanedKeys();
     final SlotLocks slots;
+    final LockTokens tokens = new LockTokens(this);
 
     private final Coordinator coordinator;
     private final CoordinationSettings settings;
@@ -80,6 +81,7 @@ final class Locks implements FencedLocks, Orphans {
         private final Attachment attachment;
         private final Executor answers;
         private final String key;
+        private final Object owner;
         private final long deadlineNanos;
 
         /** Until when the call waits for a session that is being opened, even if it does not wait for the lock. */
@@ -89,7 +91,14 @@ final class Locks implements FencedLocks, Orphans {
         private @Nullable LockClaim claim;
         private boolean finished;
 
-        Call(Attachment attachment, String key, long timeoutNanos, long keepUntilMillis, Executor answers) {
+        Call(
+                Attachment attachment,
+                String key,
+                Object owner,
+                long timeoutNanos,
+                long keepUntilMillis,
+                Executor answers) {
+            this.owner = owner;
             this.answers = answers;
             long now = attachment.host.nanos();
             Duration opening = attachment.node.appendTimeout().plus(attachment.node.electionTimeout());
@@ -180,6 +189,7 @@ final class Locks implements FencedLocks, Orphans {
             throw new IllegalArgumentException("The key of a lock must have 1 to " + settings.maxKeyLength()
                     + " characters, but has " + key.length());
         }
+        Object owner = fences.lockOwner();
         boolean refused = blocking && ClusterWaits.isRefused();
         synchronized (monitor) {
             Attachment current = attachment;
@@ -195,7 +205,7 @@ final class Locks implements FencedLocks, Orphans {
                         LockException.Reason.LIMIT, "Lock '" + key + "' was refused: " + exceeded, null));
             }
             Call call = new Call(
-                    current, key, nanos(timeout), millis(keepUntil), blocking ? Runnable::run : current.pool());
+                    current, key, owner, nanos(timeout), millis(keepUntil), blocking ? Runnable::run : current.pool());
             calls++;
             limit.reserve(key);
             coordinator.activate();
@@ -234,11 +244,37 @@ final class Locks implements FencedLocks, Orphans {
     }
 
     private boolean outranks(LockEntry logged, Slot slot, long token) {
+        return logged.token() == token
+                || (slot.token() != token && isLogsHolder(logged, slot))
+                || (slot.token() != token
+                        && !isSlotsHolder(slot)
+                        && slot.sinceMillis() > logged.sinceMillis() + SIMULTANEOUS_MILLIS);
+    }
+
+    private boolean isLogsHolder(LockEntry logged, Slot slot) {
         LockClaim own = claims.get(table().holder(logged.key()));
         return logged.token() <= slot.token()
-                || logged.token() == token
-                || (own != null && own.isOpen())
-                || (slot.token() != token && slot.sinceMillis() > logged.sinceMillis() + SIMULTANEOUS_MILLIS);
+                || table().assignment(logged.key()) == slot.claim()
+                || (own != null && own.isOpen());
+    }
+
+    private boolean isSlotsHolder(Slot slot) {
+        LockClaim own = claims.get(table().holder(slot.key()));
+        return slots.isHeldHere(slot) || (own != null && own.hasCaller());
+    }
+
+    /** Returns the slot of a key if the log has the key too, and this process cannot tell which of them has the holder. */
+    @Nullable
+    Slot contestedSlot(String key) {
+        LockEntry logged = table().find(key);
+        Slot slot = slots.find(key);
+        return logged == null
+                        || slot == null
+                        || !slots.hasHolder(slot)
+                        || isLogsHolder(logged, slot)
+                        || isSlotsHolder(slot)
+                ? null
+                : slot;
     }
 
     /** As {@link LockTable#page}, with the keys in slots. */
@@ -280,11 +316,15 @@ final class Locks implements FencedLocks, Orphans {
             coordinator.openSession();
             return;
         }
-        LockTable.Request request = new LockTable.Request(session.id(), ++lastRequest);
-        LockClaim claim = new LockClaim(this, session, request, call.key);
+        LockTable.Request request = newRequest(session);
+        LockClaim claim = new LockClaim(this, session, request, call.key, call.owner);
         claims.put(request, claim);
         call.claim = claim;
         claim.acquire(call);
+    }
+
+    LockTable.Request newRequest(SessionLease session) {
+        return new LockTable.Request(session.id(), ++lastRequest);
     }
 
     private void withdraw(Call call) {
@@ -390,7 +430,8 @@ final class Locks implements FencedLocks, Orphans {
         if (claim != null) {
             claim.reconcile();
         } else if (table().token(key, request) != 0) {
-            LockClaim unwanted = new LockClaim(this, session, request, key);
+            tokens.drew(request, table().token(key, request));
+            LockClaim unwanted = new LockClaim(this, session, request, key, this);
             claims.put(request, unwanted);
             unwanted.releaseUnwanted();
         }

@@ -6,10 +6,14 @@ import io.omnipaxos.internal.slots.SlotChange;
 import io.omnipaxos.internal.slots.SlotView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A request's use of its key's slot: the attempt to take it, and if that succeeds, its release. Except for the methods of {@link HeldSlot}, used under the monitor. */
 final class SlotClaim implements HeldSlot {
+
+    /** A running process frees the slot of a request that only gives way to the log within this time. */
+    static final long ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A statement skips a slot that another one is changing, so a slot that is still free is tried again. */
     private static final int MAX_TAKES = 3;
@@ -134,7 +138,7 @@ final class SlotClaim implements HeldSlot {
                 if (own != null && own.revoked()) {
                     lock.revoked();
                 } else if (own == null && !pending.changesSessions()) {
-                    slots.suspectLoss(view);
+                    slots.suspectLoss(view, number);
                 }
             }
             case COMMITTING, COMMITTED -> {
@@ -182,7 +186,7 @@ final class SlotClaim implements HeldSlot {
             // The view may be older than their calls.
             followers.forEach(LockClaim::begin);
         } else {
-            slots.confirm();
+            slots.confirm(number);
         }
     }
 
@@ -190,13 +194,15 @@ final class SlotClaim implements HeldSlot {
     private boolean mayAct(Slot own, SlotLocks.Pending pending) {
         return !outdated
                 && !pending.keys().contains(lock.key())
+                && !pending.closesSessions()
+                && own.token() > slots.lostTokens()
                 && own.token() <= slots.table().highestSlotToken(own.session())
                 && lock.session.mayBeGranted();
     }
 
     /** The log must not refuse this request for a holder that is refused in turn because of this claim. A waiter outlasts that holder. */
     private void freeAndGiveWay() {
-        if (lock.waitsFor(4 * LockClaim.ATTEMPT_NANOS)) {
+        if (lock.waitsFor(4 * ATTEMPT_NANOS)) {
             giveWay();
         } else {
             state = State.GIVING_WAY;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotLocks {
 
-    /** Further locks go to the log, because every replica reads the taken slots with each idle poll. */
+    /** Further locks go to the log, because every replica polls the taken slots. */
     private static final int MAX_TAKEN = 512;
 
     private static final Duration REPEAT_AFTER = Duration.ofMillis(50);
@@ -47,7 +48,9 @@ final class SlotLocks {
 
     private final Set<SlotChange> repeating = new HashSet<>();
 
-    private Future<?> confirmation = CompletableFuture.completedFuture(null);
+    private int openSessions;
+    private long newestSession;
+    private long lostTokens;
     private @Nullable Attachment attachment;
     private @Nullable Slots port;
 
@@ -56,12 +59,13 @@ final class SlotLocks {
      *
      * @param recordedKeys those of the keys that a slot's holder enters in the log
      */
-    record Pending(Set<String> keys, Set<String> recordedKeys, boolean changesSessions) {
+    record Pending(Set<String> keys, Set<String> recordedKeys, boolean changesSessions, boolean closesSessions) {
 
         static Pending of(List<Command> commands) {
             Set<String> keys = new HashSet<>();
             Set<String> recordedKeys = new HashSet<>();
-            boolean changesSessions = false;
+            boolean opens = false;
+            boolean closes = false;
             for (Command command : commands) {
                 SessionCommand decoded = SessionTable.commandIn(command);
                 if (decoded instanceof SessionCommand.UpdateLock update) {
@@ -70,9 +74,10 @@ final class SlotLocks {
                     keys.add(record.key());
                     recordedKeys.add(record.key());
                 }
-                changesSessions |= decoded instanceof SessionCommand.Open || decoded instanceof SessionCommand.Close;
+                opens |= decoded instanceof SessionCommand.Open;
+                closes |= decoded instanceof SessionCommand.Close;
             }
-            return new Pending(keys, recordedKeys, changesSessions);
+            return new Pending(keys, recordedKeys, opens || closes, closes);
         }
     }
 
@@ -86,7 +91,6 @@ final class SlotLocks {
         port = started.log.slots();
         known.clear();
         repeating.clear();
-        confirmation = CompletableFuture.completedFuture(null);
         if (port != null) {
             port.listen(view -> started.execute(() -> observe(view), () -> {}));
         }
@@ -115,7 +119,7 @@ final class SlotLocks {
     }
 
     /** Begins an attempt, or lets the request follow one. Returns false if the request belongs in the log. */
-    boolean attempt(LockClaim lock) {
+    boolean attempt(LockClaim lock, boolean needsToken) {
         String key = lock.key();
         SlotClaim earlier = undecided.get(key);
         if (earlier != null) {
@@ -130,6 +134,8 @@ final class SlotLocks {
         if (!isInUse()
                 || key.length() > Slot.MAX_KEY_LENGTH
                 || Math.max(known.size(), claims.size()) >= MAX_TAKEN
+                || needsToken
+                || table().lowestSlotToken(lock.session.id()) <= lostTokens
                 || lock.isKept()
                 || lock.session.held() == null
                 || isAwaited(key)
@@ -166,7 +172,7 @@ final class SlotLocks {
     @Nullable
     SlotClaim claimOf(String key, long token) {
         SlotClaim claim = granted.get(key);
-        return claim != null && claim.lock.fencingToken() == token ? claim : null;
+        return claim != null && (claim.lock.grantToken() == token || claim.lock.knownToken() == token) ? claim : null;
     }
 
     /** Returns whether a request of this process in the log has yet to see the key's slot. */
@@ -203,8 +209,24 @@ final class SlotLocks {
         }
     }
 
+    /** Sessions may have been closed, and locks granted, in the entries that a snapshot replaces. */
     void tableReplaced() {
         undecided.values().forEach(SlotClaim::outdate);
+        sessionsChanged();
+        lostTokens =
+                newestSession == 0 && table().lowestSlotToken(0) == 1 ? 0 : table().highestSlotToken(newestSession);
+    }
+
+    void sessionsChanged() {
+        SortedMap<Long, ?> open = coordinator.table().sessions();
+        lostTokens = open.size() < openSessions ? table().highestSlotToken(newestSession) : lostTokens;
+        openSessions = open.size();
+        newestSession = open.isEmpty() ? 0 : open.lastKey();
+    }
+
+    /** Returns the highest token that a slot of a closed session can have had. Its holder may still read and use it (rule 4). */
+    long lostTokens() {
+        return lostTokens;
     }
 
     /** Its slots are freed once the log has closed it. */
@@ -215,8 +237,6 @@ final class SlotLocks {
     }
 
     void tick(Attachment current) {
-        // Its view is dropped if a snapshot cannot be loaded.
-        confirmation = CompletableFuture.completedFuture(null);
         long before = current.host.nanos() - current.node.appendTimeout().toNanos();
         List.copyOf(claims.values()).forEach(claim -> claim.timeOut(before));
     }
@@ -251,7 +271,7 @@ final class SlotLocks {
             if (view.covers(Slot.of(key))
                     && find(key) == null
                     && !pending.recordedKeys().contains(key)) {
-                List.copyOf(unchecked.getOrDefault(key, List.of())).forEach(LockClaim::slotIsClear);
+                List.copyOf(unchecked.getOrDefault(key, List.of())).forEach(lock -> lock.slotIsClear(pending));
             }
         }
     }
@@ -267,19 +287,17 @@ final class SlotLocks {
     }
 
     /** A view lacks a slot that this process holds. A former primary or a standby would lack it too (rule 9). */
-    void suspectLoss(SlotView view) {
+    void suspectLoss(SlotView view, int number) {
         if (view.confirmed()) {
             port().reportLoss();
         } else {
-            confirm();
+            confirm(number);
         }
     }
 
-    /** Asks for a confirmed view of all slots. */
-    void confirm() {
-        if (confirmation.isDone()) {
-            confirmation = port().refresh();
-        }
+    /** Asks for a confirmed view of a slot. */
+    void confirm(int number) {
+        Future<?> unused = port().confirm(number);
     }
 
     private boolean isOwn(Slot slot) {

@@ -269,6 +269,10 @@ public final class DatabaseReplica {
             return sendStatements();
         } catch (DatabaseException failure) {
             watch.statementFailed();
+            session.statementFailed();
+            if (slots != null) {
+                slots.statementFailed();
+            }
             throw failure;
         }
     }
@@ -294,8 +298,14 @@ public final class DatabaseReplica {
         boolean mayWrite = current && log == former && writeDelay == 0;
         boolean early = renewEarly;
         boolean renews = early || session.isDue() || (readRequested && (!mayWrite || outbox.isEmpty()));
+        if (slots != null) {
+            slots.deferWrites();
+        }
         if (renews) {
             renewEarly = false;
+            if (slots != null && slots.takeAnnouncement()) {
+                session.announceWithNextRenewal();
+            }
             session.renew(pacing.isStarving());
         }
         LogRow written = mayWrite ? write(log.at()) : null;
@@ -339,6 +349,7 @@ public final class DatabaseReplica {
         boolean caughtUp = atEnd && (!log.hasUnconfirmedRows() || (confirmed && wasAtEnd));
         listener.polled(view(poll.identity(), log.confirmed(), caughtUp));
         if (slots != null && atEnd && !needsRecovery(log.at())) {
+            slots.observe(poll.sessions());
             renewEarly |= slots.report(log, confirmed);
         }
         // Confirming every poll at once would never pause while others write. What a confirming poll finds can wait.

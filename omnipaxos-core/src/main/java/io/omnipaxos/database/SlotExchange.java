@@ -32,11 +32,8 @@ final class SlotExchange implements Slots {
     /** Bounds a statement, and so the delay of the next renewal. */
     private static final int MAX_SLOTS = 64;
 
-    /** Slightly more often than the idle polls, so that each of them reads all slots. */
-    private static final int SCANS_PER_LEASE = 11;
-
-    /** The least time between two scans, as a multiple of their duration. An old snapshot on PostgreSQL makes them slow. */
-    private static final int SCAN_BACK_OFF = 20;
+    /** Stands for all slots among their numbers. */
+    private static final int ALL = -1;
 
     private final SlotTable<LogTables.Poll> table;
     private final BooleanSupplier enabled;
@@ -48,7 +45,7 @@ final class SlotExchange implements Slots {
     // guarded by this
     private final Set<SlotChange> queued = new LinkedHashSet<>();
     private final Map<Integer, Integer> watched = new TreeMap<>();
-    private @Nullable CompletableFuture<Void> requested;
+    private final Map<Integer, CompletableFuture<Void>> requested = new TreeMap<>();
     private long highestToken;
 
     private volatile Consumer<SlotView> listener = view -> {};
@@ -56,8 +53,12 @@ final class SlotExchange implements Slots {
 
     private final List<CompletableFuture<Void>> refreshes = new ArrayList<>();
     private Map<SlotChange, Boolean> sent = new LinkedHashMap<>();
-    private long scanAtNanos = Long.MIN_VALUE;
-    private long lastScanNanos;
+    private final Set<Integer> toConfirm = new TreeSet<>();
+    private final SlotScans scans;
+
+    /** The changes that have succeeded if the next poll does. */
+    private List<SlotChange> written = List.of();
+
     private boolean created;
     private @Nullable Reading reading;
 
@@ -72,7 +73,7 @@ final class SlotExchange implements Slots {
 
     private long unloggedSinceNanos;
 
-    private record Reading(Map<Integer, Slot> slots, Set<Integer> numbers, boolean all) {}
+    private record Reading(Map<Integer, Slot> slots, Set<Integer> numbers, boolean all, boolean isReview) {}
 
     SlotExchange(
             SlotTable<LogTables.Poll> table,
@@ -87,6 +88,7 @@ final class SlotExchange implements Slots {
         this.wake = wake;
         this.clock = clock;
         this.leaseNanos = leaseNanos;
+        this.scans = new SlotScans(leaseNanos);
     }
 
     @Override
@@ -114,10 +116,19 @@ final class SlotExchange implements Slots {
 
     @Override
     public CompletableFuture<Void> refresh() {
+        return confirm(ALL);
+    }
+
+    @Override
+    public long renewalCounter(long session) {
+        return scans.counterOf(session);
+    }
+
+    @Override
+    public CompletableFuture<Void> confirm(int number) {
         CompletableFuture<Void> next;
         synchronized (this) {
-            next = requested == null ? new CompletableFuture<>() : requested;
-            requested = next;
+            next = requested.computeIfAbsent(number, first -> new CompletableFuture<>());
         }
         wake.run();
         return next.copy();
@@ -149,6 +160,7 @@ final class SlotExchange implements Slots {
         lastTaken = null;
         anchorAtTake = -1;
         created = false;
+        scans.statementFailed(clock.getAsLong());
     }
 
     /** Changes wait until the previous ones are reported, so that failing ones cannot keep a renewal from being read back. */
@@ -158,10 +170,9 @@ final class SlotExchange implements Slots {
 
     /** Returns whether the step that begins must prove that its server is the primary. */
     synchronized boolean beginStep() {
-        if (requested != null) {
-            refreshes.add(requested);
-            requested = null;
-        }
+        refreshes.addAll(requested.values());
+        toConfirm.addAll(requested.keySet());
+        requested.clear();
         return suspectsLoss || (!refreshes.isEmpty() && enabled.getAsBoolean());
     }
 
@@ -176,7 +187,7 @@ final class SlotExchange implements Slots {
             created = true;
         }
         table.changeSlots(batch);
-        batch.forEach(change -> sent.put(change, true));
+        written = batch;
     }
 
     private synchronized List<SlotChange> nextBatch() {
@@ -206,34 +217,48 @@ final class SlotExchange implements Slots {
             watched.keySet().stream().limit(MAX_SLOTS + 1).forEach(numbers::add);
         }
         sent.keySet().forEach(change -> numbers.add(change.number()));
-        boolean all = (!brief && started >= scanAtNanos) || !refreshes.isEmpty() || numbers.size() > MAX_SLOTS;
-        if (sent.isEmpty() && !suspectsLoss && !(enabled.getAsBoolean() && (all || !numbers.isEmpty()))) {
+        numbers.addAll(toConfirm);
+        boolean reviews = !brief && scans.isReviewDue(started);
+        if (reviews) {
+            numbers.addAll(scans.taken());
+        }
+        boolean all = numbers.remove(ALL) || numbers.size() > MAX_SLOTS || (reviews && scans.isScanDue(started));
+        if (sent.isEmpty() && !suspectsLoss && !(enabled.getAsBoolean() && (all || reviews || !numbers.isEmpty()))) {
             return tables.poll(anchor, end);
         }
-        if (all) {
-            numbers.clear();
-        }
-        if (lastTaken != null || numbers.isEmpty()) {
-            numbers.add(lastTaken == null ? 0 : lastTaken.number());
+        Set<Integer> named = all ? new TreeSet<>() : numbers;
+        if (lastTaken != null || named.isEmpty()) {
+            named.add(lastTaken == null ? 0 : lastTaken.number());
         }
         try {
             Extent extent = all ? Extent.SESSIONS_AND_TAKEN_SLOTS : brief ? Extent.NO_SESSIONS : Extent.SESSIONS;
-            SlotTable.Read<LogTables.Poll> read = table.pollWithSlots(anchor, end, numbers, extent);
-            reading = new Reading(read.slots(), numbers, all);
+            SlotTable.Read<LogTables.Poll> read = table.pollWithSlots(anchor, end, named, extent);
+            written.forEach(change -> sent.put(change, true));
+            written = List.of();
+            reading = new Reading(read.slots(), numbers, all, all || reviews);
             return read.poll();
         } finally {
-            if (all) {
-                scheduleScan(started);
+            if (all || reviews) {
+                scans.scheduleReview(all, started, clock.getAsLong());
             }
         }
     }
 
-    /** One slow scan is taken for a pause. */
-    private void scheduleScan(long startedNanos) {
-        long duration = clock.getAsLong() - startedNanos;
-        long backOff = Math.min(SCAN_BACK_OFF * Math.min(duration, lastScanNanos), 4 * leaseNanos);
-        scanAtNanos = startedNanos + Math.max(leaseNanos / SCANS_PER_LEASE, backOff);
-        lastScanNanos = duration;
+    void deferWrites() {
+        table.deferWrites();
+    }
+
+    void observe(Map<Long, LogTables.SessionRow> sessions) {
+        scans.observe(sessions);
+    }
+
+    boolean takeAnnouncement() {
+        return scans.takeAnnouncement();
+    }
+
+    void statementFailed() {
+        written = List.of();
+        scans.statementFailed(clock.getAsLong());
     }
 
     /** Returns whether a take is a lease old and no log row follows it, so that other replicas could not notice its loss (rule 9). */
@@ -279,12 +304,15 @@ final class SlotExchange implements Slots {
         List<CompletableFuture<Void>> answered = confirmed ? List.copyOf(refreshes) : List.of();
         if (confirmed) {
             refreshes.clear();
+            toConfirm.clear();
         }
+        scans.read(taken, read.numbers(), read.all(), clock.getAsLong());
+        boolean announces = read.isReview() && scans.reviewed(clock.getAsLong());
         afterApplying.execute(() -> {
             listener.accept(view);
             answered.forEach(refresh -> refresh.complete(null));
         });
-        return false;
+        return announces;
     }
 
     /** Rule 9. */

@@ -39,7 +39,12 @@ public interface FencedLock extends AutoCloseable {
 
     String key();
 
-    /** Returns the token of this acquisition, which is above that of every earlier holder of the key. */
+    /**
+     * Returns the token of this acquisition, which is above those that earlier holders of any key have read.
+     *
+     * <p>In database mode with the lock table, the first call may wait for two writes to the log. If the lock is not held until
+     * then, or the log is unavailable, it keeps a token that is only certain to be between those of the other holders of its key.
+     */
     long fencingToken();
 
     /**
@@ -47,7 +52,7 @@ public interface FencedLock extends AutoCloseable {
      * operator releases the lock, the result becomes false before another holder gets it.
      *
      * <p>False is final: a {@linkplain LeaseState#SUSPENDED suspended} lock that has returned it is not held again. Its key stays
-     * taken until the lock is released or its session ends.
+     * taken until the lock is released or its session ends. The {@link FencedLocks} bean releases it after 45 seconds.
      */
     boolean isHeld();
 

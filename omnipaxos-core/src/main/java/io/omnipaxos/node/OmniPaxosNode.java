@@ -16,6 +16,7 @@ import io.omnipaxos.internal.runtime.NodeContext;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.NodeStatusReport;
 import io.omnipaxos.internal.runtime.NodeView;
+import io.omnipaxos.internal.tenure.BoundFence;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
@@ -348,6 +349,10 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
         long token = leadership.admissions().boundTokenOrNone();
         if (token != 0) {
             AdmittedWork.currentDependsOnToken();
+        }
+        if (service == Services.APPLICATION) {
+            // The application's state machine sees the innermost token.
+            BoundFence.innermost().ifPresent(BoundFence::reveal);
         }
         long[] fences = sessions == null ? NO_TOKENS : sessions.boundTokens();
         long limit = MessageLimits.commandBytes(settings.maxMessageBytes()) - FencedCommand.overhead(fences);

@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 
 /**
  * Twenty seconds of locks on a database with lock slots. A quarter of the seeds have no faults, and check fairness too. The others
- * have failing statements, pauses, crashes and outages, and some a synchronous failover or lost commits. A third begin below the
+ * have failing statements, pauses, crashes and outages, and some a synchronous failover or lost commits. In a third, holders read their tokens. A third begin below the
  * feature level of slots, and switch. Some end with a long series of locks, a loss of slots alone, or the restore of a backup.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -40,6 +40,7 @@ public final class LockSimulation {
     private LockSimulation(long seed) {
         cluster = new SimulatedCluster(seed);
         workload = new LockWorkload(cluster);
+        workload.tokenReaders = (int) (seed % 3 == 2 ? 1 + seed / 3 % 12 : 0);
         random = cluster.random;
         keys = LockWorkload.KEYS.subList(0, random.nextInt(1, LockWorkload.KEYS.size() + 1));
         keeps = random.nextBoolean();

@@ -8,10 +8,12 @@ import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.LockRelease;
 import io.omnipaxos.coordination.LockStatus;
+import io.omnipaxos.coordination.VisibleTokens;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.internal.slots.HeldSlot;
 import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.internal.slots.SlotChange;
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
@@ -25,10 +27,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -59,6 +63,12 @@ final class LockWorkload {
     /** Whether all wall clocks show the true time. */
     boolean exactClocks = true;
 
+    /** One of this many holders reads its token, or none if it is 0. */
+    int tokenReaders;
+
+    /** The highest token that a holder of any key has read. */
+    private long highestVisible;
+
     private final SimulatedCluster cluster;
     private final Random random;
     private final Map<String, Key> keys = new HashMap<>();
@@ -84,6 +94,7 @@ final class LockWorkload {
         final Process process;
         final String key;
         final long invoked = cluster.time.now();
+        final long visibleBefore = highestVisible;
         final long timeout;
         final CompletableFuture<Optional<FencedLock>> result;
 
@@ -92,6 +103,13 @@ final class LockWorkload {
 
         Runnable use = () -> {};
         long granted;
+
+        /** The token that it has read while it held the lock, or 0. */
+        long visible;
+
+        /** The tokens with which it has sent writes. */
+        final Set<Long> sentTokens = new HashSet<>();
+
         long keptUntil;
         long askedToKeepUntil;
         long ended = Long.MAX_VALUE;
@@ -118,7 +136,18 @@ final class LockWorkload {
         }
 
         long token() {
-            return lock.fencingToken();
+            return GrantedLock.tokenOf(lock);
+        }
+
+        /** A draw that does not complete can leave its token in the log, which is below those of the successors. */
+        boolean mayBeListedWith(long listed) {
+            return listed == token()
+                    || listed == VisibleTokens.known(lock)
+                    || (!calm
+                            && listed > token()
+                            && key(key).calls.stream()
+                                    .noneMatch(other ->
+                                            other.lock != null && other.token() > token() && other.token() <= listed));
         }
 
         @Override
@@ -147,7 +176,7 @@ final class LockWorkload {
         public byte[] apply(long index, Command command) {
             Call writer = calls.get(ByteBuffer.wrap(command.payload()).getInt());
             writer.lastWrite = Math.max(writer.lastWrite, index);
-            check(command.fencingToken() == writer.token(), "a write of %s carries another token", writer);
+            check(writer.sentTokens.contains(command.fencingToken()), "a write of %s carries another token", writer);
             checkWrites(writer.key);
             return new byte[0];
         }
@@ -281,7 +310,7 @@ final class LockWorkload {
 
     private boolean mayBeForced(Call call) {
         List<Long> forced = key(call.key).forcedTokens;
-        return forced.contains(0L) || forced.contains(call.token());
+        return forced.contains(0L) || forced.stream().anyMatch(call::mayBeListedWith);
     }
 
     private void checkRefusal(Call call) {
@@ -310,6 +339,9 @@ final class LockWorkload {
         for (int writes = oneIn(3) ? random.nextInt(1, 3) : 0; writes > 0; writes--) {
             process.after(random.nextLong(2 * span), () -> write(call));
         }
+        if (tokenReaders != 0 && oneIn(tokenReaders)) {
+            process.after(oneIn(2) ? 0 : random.nextLong(2 * span), () -> readToken(call));
+        }
         if (mayKeep && oneIn(8)) {
             long time = soon();
             call.askedToKeepUntil = time;
@@ -323,6 +355,45 @@ final class LockWorkload {
             beginTransaction(call, span, oneIn(2));
         }
         process.after(random.nextLong(span), () -> release(call));
+    }
+
+    /** A token that is fixed while its lock is held is in one order with those of all keys. No token passes a successor's. */
+    private void readToken(Call call) {
+        CompletableFuture<Long> read = VisibleTokens.read(call.lock);
+        // Another lock of the process may have had it fixed while the lease was suspended.
+        boolean mayBeUndrawn = read.isDone() && !calm;
+        read.thenAccept(token -> {
+            Key key = key(call.key);
+            check(token >= call.token(), "%s reads the lower token %s", call, token);
+            key.highestToken = Math.max(key.highestToken, token);
+            for (Call other : key.calls) {
+                check(
+                        other.lock == null || other.token() <= call.token() || other.token() > token,
+                        "%s reads token %s, which passes %s",
+                        call,
+                        token,
+                        other);
+            }
+            // A failed draw is not repeated after a revocation.
+            boolean mayHaveFailed = !calm && keys.values().stream().anyMatch(any -> !any.forcedTokens.isEmpty());
+            if (!call.isHeld() || ((mayBeUndrawn || mayHaveFailed) && token == call.token() && isInSlot(call))) {
+                return;
+            }
+            check(
+                    token > call.visibleBefore,
+                    "%s reads %s after another holder has read %s",
+                    call,
+                    token,
+                    call.visibleBefore);
+            check(calls.stream().noneMatch(other -> other.visible == token), "%s repeats the token %s", call, token);
+            call.visible = token;
+            highestVisible = Math.max(highestVisible, token);
+        });
+    }
+
+    @SuppressWarnings("deprecation")
+    private static boolean isInSlot(Call call) {
+        return call.process.coordinator.slotOf(call.key, call.token()) != null;
     }
 
     @SuppressWarnings("deprecation")
@@ -342,6 +413,7 @@ final class LockWorkload {
 
     @SuppressWarnings("try")
     private void write(Call call) {
+        call.sentTokens.add(VisibleTokens.known(call.lock));
         try (Admission.Scope scope = call.lock.bind()) {
             call.process
                     .replica
@@ -432,7 +504,7 @@ final class LockWorkload {
                         || holder == null
                         || !holder.isHeld()
                         || holder.granted > cluster.time.now() - 2 * SECOND
-                        || listed == holder.token(),
+                        || holder.mayBeListedWith(listed),
                 "%s is not listed",
                 holder);
         long token = holder == null || oneIn(2) ? listed : holder.token();
@@ -458,7 +530,10 @@ final class LockWorkload {
                 check(false, "a forced release of token %s ends %s", token, release.lock());
             } else if (release.outcome() == LockRelease.Outcome.PENDING) {
                 check(!calm, "a holder ignores a forced release");
-            } else if (holder != null && (token == 0 ? calm : token == holder.token())) {
+            } else if (holder != null
+                    && (token == 0
+                            ? calm && release.outcome() != LockRelease.Outcome.OTHER_TOKEN
+                            : token == holder.token())) {
                 check(!holder.isHeld(), "%s is held after the outcome %s", holder, release.outcome());
             }
         });

@@ -26,6 +26,7 @@ public final class MemoryTables implements LogTables, SlotTable<LogTables.Poll> 
     final Set<Integer> lockedSlots = new HashSet<>();
 
     int sessionReads;
+    int scans;
 
     private boolean slotsCreated;
     private @Nullable ClusterRow cluster;
@@ -186,10 +187,14 @@ public final class MemoryTables implements LogTables, SlotTable<LogTables.Poll> 
     @Override
     public synchronized Read<Poll> pollWithSlots(long anchor, long end, Set<Integer> numbers, Extent extent) {
         boolean allTaken = extent == Extent.SESSIONS_AND_TAKEN_SLOTS;
+        scans += allTaken ? 1 : 0;
         Map<Integer, Slot> read = new TreeMap<>(slots);
         read.values().removeIf(slot -> !numbers.contains(slot.number()) && (slot.isFree() || !allTaken));
         return new Read<>(poll(anchor, end, extent != Extent.NO_SESSIONS), read);
     }
+
+    @Override
+    public void deferWrites() {}
 
     @Override
     public void close() {}

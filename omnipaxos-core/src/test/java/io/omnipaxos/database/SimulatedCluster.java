@@ -173,6 +173,8 @@ final class SimulatedCluster {
 
         private final @Nullable SessionClient process;
         private boolean connected;
+        private boolean defers;
+        private @Nullable DatabaseException deferredFailure;
 
         Instance(int priority, double clockRate, int leaseSeconds, double drift) {
             long pid = ++pids;
@@ -193,12 +195,38 @@ final class SimulatedCluster {
                     (proxy, method, arguments) -> switch (method.getName()) {
                         case "slots" -> usesLockTable ? proxy : null;
                         case "close" -> null;
+                        case "deferWrites" -> {
+                            defers = pid % 2 == 0;
+                            deferredFailure = null;
+                            yield null;
+                        }
+                        case "renewSession", "insertRow", "changeSlots", "poll", "pollWithSlots" ->
+                            connected ? sendOrDefer(method, arguments) : execute(tables, method, arguments);
                         default -> connected ? send(method, arguments) : execute(tables, method, arguments);
                     });
             process = workload == null ? null : workload.join(computer);
             Services toRun = process == null ? services.apply(this) : new Services(this, process.services(), null);
             node = OmniPaxosNode.onDatabase(
                     settings, connection, url, random, this, List.of(), hosts.apply(pid, computer), toRun);
+        }
+
+        /** Only the next statement reports the failure of a deferred write. */
+        private @Nullable Object sendOrDefer(Method statement, Object[] arguments) {
+            defers &= !statement.getName().startsWith("poll");
+            DatabaseException earlier = deferredFailure;
+            deferredFailure = null;
+            if (earlier != null) {
+                throw earlier;
+            }
+            try {
+                return send(statement, arguments);
+            } catch (DatabaseException failure) {
+                if (!defers) {
+                    throw failure;
+                }
+                deferredFailure = failure;
+                return null;
+            }
         }
 
         private @Nullable Object send(Method statement, Object[] arguments) {

@@ -4,10 +4,12 @@ import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.coordination.LockRelease;
 import io.omnipaxos.coordination.LockStatus;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.internal.slots.SlotChange;
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.simulation.QuietNodes;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With the lock table, waiting costs no more than without it, and an uncontended lock needs no log. */
@@ -34,6 +37,8 @@ class SlotLocksTest extends DatabaseLocksTest {
     @Test
     void uncontendedLocksWriteNothingToTheLogAndShareTheirStatements() {
         start(2);
+        // The log row that follows the first locks.
+        cluster.time.pass(SECOND + SECOND / 10);
         int rows = cluster.tables.logRows();
         cluster.statements = 0;
 
@@ -54,6 +59,92 @@ class SlotLocksTest extends DatabaseLocksTest {
         start(2);
 
         assertThat(statementsDuring(10 * SECOND, 0)).isLessThanOrEqualTo(IDLE_STATEMENTS_IN_TEN_SECONDS);
+    }
+
+    @Test
+    void idleReplicasDoNotScanButListANewLock() {
+        start(2);
+        cluster.tables.scans = 0;
+        cluster.time.pass(300 * SECOND);
+        assertThat(cluster.tables.scans).isZero();
+
+        FencedLock held = granted(request(0, "key"));
+        cluster.time.pass(2 * SECOND);
+        assertThat(coordinators.get(1).listLocks("key", "", 1)).hasSize(1);
+
+        Future<?> unused = held.release();
+        cluster.time.pass(SECOND);
+        assertThat(coordinators.get(1).listLocks("key", "", 1)).isEmpty();
+    }
+
+    @Test
+    void replicaThatAnnouncesNothingKeepsTheOthersScanning() {
+        start(1);
+        cluster.tables.insertSession(new LogTables.SessionRow(1, 2, 60 * SECOND));
+        cluster.time.pass(5 * SECOND);
+        cluster.tables.scans = 0;
+        cluster.time.pass(5 * SECOND);
+
+        assertThat(cluster.tables.scans).isEqualTo(10);
+    }
+
+    @Test
+    void takeThatArrivesLateIsFreedOnceAnotherReplicaMeetsIt() {
+        start(2);
+        long session = coordinators.get(0).status().session();
+        cluster.tables.changeSlots(
+                List.of(new SlotChange(0, new Slot(Slot.of("key"), -1, 0, session, 0, false, "key"))));
+        CompletableFuture<Optional<FencedLock>> waiter = request(1, "key");
+        cluster.time.pass(3 * SECOND);
+
+        assertThat(granted(waiter).isHeld()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "20, 0", "0, 60", "20, 60"})
+    void refusalComesAtTheTimeoutAndNeedsNoScan(int millis, int keptSeconds) {
+        start(2);
+        granted(request(0, "key"));
+        cluster.time.pass(5 * SECOND);
+        cluster.tables.scans = 0;
+        CompletableFuture<Optional<FencedLock>> call =
+                acquire(1, "key", Duration.ofMillis(millis), inSeconds(keptSeconds));
+        cluster.time.pass((millis + 5) * MILLISECOND);
+
+        assertThat(call).isCompletedWithValue(Optional.empty());
+        assertThat(cluster.tables.scans).isZero();
+    }
+
+    @Test
+    void forcedReleaseTellsAStuckHolderFromItsWaiter() {
+        start(3);
+        FencedLock held = granted(request(0, "key"));
+        CompletableFuture<Optional<FencedLock>> waiter = request(1, "key");
+        CompletableFuture<LockRelease> forced = coordinators.get(2).releaseLock("key", 0, Duration.ofSeconds(1));
+        cluster.time.pass(4 * SECOND);
+
+        assertThat(forced.getNow(null).outcome()).isEqualTo(LockRelease.Outcome.RELEASED);
+        assertThat(held.isHeld()).isFalse();
+        assertThat(granted(waiter).isHeld()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void ambiguousForcedReleaseAsksForTheToken(boolean passesOn) {
+        start(3);
+        FencedLock held = granted(request(0, "key"));
+        CompletableFuture<Optional<FencedLock>> waiter = request(1, "key");
+        CompletableFuture<LockRelease> forced = coordinators.get(2).releaseLock("key", 0, Duration.ofSeconds(1));
+        cluster.time.pass(MILLISECOND);
+        if (passesOn) {
+            Future<?> unused = held.release();
+        } else {
+            cluster.replicas.get(0).computer.pause(3 * SECOND);
+        }
+        cluster.time.pass(4 * SECOND);
+
+        assertThat(forced.getNow(null).outcome()).isEqualTo(LockRelease.Outcome.OTHER_TOKEN);
+        assertThat((passesOn ? granted(waiter) : held).isHeld()).isTrue();
     }
 
     @Test
@@ -98,11 +189,15 @@ class SlotLocksTest extends DatabaseLocksTest {
         cluster.tables.lockedSlots.add(number);
         cluster.time.pass(SECOND);
 
-        assertThat(coordinators.get(0).hasLockEnded("key", held.fencingToken())).isFalse();
+        assertThat(coordinators.get(0).hasLockEnded("key", GrantedLock.tokenOf(held)))
+                .isFalse();
         assertThat(operator.listLocks("key", "", 1))
                 .extracting(LockStatus::token)
-                .containsExactly(held.fencingToken());
-        unused = operator.releaseLock("key", 0, Duration.ofSeconds(1));
+                .containsExactly(GrantedLock.tokenOf(held));
+        CompletableFuture<LockRelease> ambiguous = operator.releaseLock("key", 0, Duration.ofSeconds(1));
+        cluster.time.pass(SECOND);
+        assertThat(ambiguous.getNow(null).outcome()).isEqualTo(LockRelease.Outcome.OTHER_TOKEN);
+        unused = operator.releaseLock("key", ambiguous.join().lock().token(), Duration.ofSeconds(1));
         cluster.time.pass(SECOND);
         assertThat(held.isHeld()).isFalse();
     }
@@ -265,7 +360,7 @@ class SlotLocksTest extends DatabaseLocksTest {
         CompletableFuture<Optional<FencedLock>> next = request(1, "key");
         cluster.time.pass(SECOND);
 
-        assertThat(granted(next).fencingToken()).isGreaterThan(lost.fencingToken());
+        assertThat(GrantedLock.tokenOf(granted(next))).isGreaterThan(GrantedLock.tokenOf(lost));
     }
 
     @Test
@@ -288,7 +383,7 @@ class SlotLocksTest extends DatabaseLocksTest {
         Future<?> unused = acquire(0, "in the log", Duration.ZERO, inSeconds(1));
         cluster.time.pass(0);
 
-        assertThat(coordinators.get(0).hasEnded(held.fencingToken())).isFalse();
+        assertThat(coordinators.get(0).hasEnded(GrantedLock.tokenOf(held))).isFalse();
     }
 
     private CompletableFuture<Optional<FencedLock>> acquire(

@@ -286,8 +286,8 @@ enum Mutation {
             "            release(index, lock, revoke.wallMillis());\n"),
     SESSION_REVOKED_HOLDER_RELEASES_WHILE_IT_HOLDS(
             "coordination/LockClaim",
-            "(state == State.HELD) {\n            abandon();",
-            "(state == State.HELD) {\n            sendRelease();"),
+            "beforeLoss(this);\n            abandon();",
+            "beforeLoss(this);\n            sendRelease();"),
     SESSION_REVOCATION_NOT_NOTICED("service/session/LockTable", "listener.lockChanged(lock.key, holder);", ""),
     SESSION_WAITERS_SERVED_OUT_OF_ORDER(
             "service/session/LockTable", "waiters = new LinkedHashMap<>();", "waiters = new java.util.HashMap<>();"),
@@ -375,21 +375,19 @@ enum Mutation {
             "service/session/LockTable", "tokens.highest()), session) + 1", "tokens.highest()), 0) + 1"),
     SLOT_TOKEN_GAP_MISSING_AFTER_A_SNAPSHOT(
             "service/session/LockTable", "highestToken = in.readLong();", "in.readLong();"),
-    SLOT_NOT_AWAITED_BY_THE_LOG("coordination/LockClaim", "return !slotClear &&", "return false &&"),
+    SLOT_NOT_AWAITED_BY_THE_LOG("coordination/SlotWait", "if (!slotClear &&", "if (false &&"),
     SLOT_NOT_AWAITED_WITHOUT_THE_TABLE(
-            "coordination/LockClaim",
+            "coordination/SlotWait",
             " || locks.slots.lacksTable()",
             "",
             "coordination/Locks",
             "slots.lacksTable()",
             "false"),
     SLOT_CLEAR_BEFORE_THE_REQUEST_IS_LOGGED(
-            "coordination/LockClaim",
-            "locks.table().token(key, request) != 0 || locks.table().isWaiting(key, request)",
-            "true"),
+            "coordination/SlotWait", "token != 0 || locks.table().isWaiting(lock.key(), lock.request)", "true"),
     SLOT_USED_BEFORE_THE_SWITCH("coordination/SlotLocks", "if (!isInUse()\n", "if (port == null\n"),
     SLOT_LOCK_NOT_RECORDED_BEFORE_A_COMMAND(
-            "coordination/LockClaim", "&& locks.table().token(key, request) == 0) {", "&& false) {"),
+            "coordination/LockClaim", "CompletableFuture<?> unused = enterInLog(knownToken());", ""),
     SLOT_RECORD_DROPS_THE_WAITER("service/session/LockTable", "enqueue(lock, lock.holder, lock.keepUntilMillis);", ""),
     SLOT_FREED_WITHOUT_ITS_RECORD("coordination/LockClaim", "!held.isHeld() || !needsLog()", "true"),
     SLOT_FREED_BY_A_TRANSACTION_DESPITE_ITS_RECORD("coordination/SlotClaim", " && !lock.needsLog()", ""),
@@ -406,7 +404,12 @@ enum Mutation {
     SLOT_LOSS_REPORTED_BY_A_FORMER_PRIMARY(
             "database/SlotExchange", "lossReported = confirmed;", "lossReported = true;"),
     SLOT_READ_BACK_IGNORES_NEW_ROWS("database/DatabaseReplica", "INTACT && poll.rows().isEmpty()", "INTACT"),
-    SLOT_AWAITED_BY_A_WITHDRAWN_REQUEST("coordination/LockClaim", "withdrawing = true;", ""),
+    SLOT_AWAITED_BY_A_WITHDRAWN_REQUEST("coordination/SlotWait", "withdrawing = true;", ""),
+    SLOT_TOKEN_VISIBLE_WITHOUT_A_DRAW("coordination/LockTokens", "toDraw.isEmpty() && lock.isInLogOrder()", "true"),
+    SLOT_DRAWN_TOKEN_NOT_RECORDED(
+            "coordination/LockTokens", "records.add(lock.enterInLog(token))", "lock.fixToken(token)"),
+    SLOT_DEFERRED_TAKE_COUNTS_AT_ONCE(
+            "database/SlotExchange", "written = batch;", "batch.forEach(change -> sent.put(change, true));"),
     SLOT_VIEW_OF_A_PARTIAL_POLL("database/DatabaseReplica", "slots != null && atEnd && ", "slots != null && "),
 
     // database mode
@@ -440,8 +443,8 @@ enum Mutation {
             "internal/database/DatabaseLog", "answered = question;", "answered = Math.max(question, reads.ask(0));"),
     DATABASE_FAILED_RENEWAL_EXTENDS_THE_LEASE(
             "database/OwnSession",
-            "sentAt = null;",
-            "sentAt = now;",
+            "sentAt = null;\n        counter",
+            "sentAt = now; counter",
             "database/DatabaseReplica",
             "session.renew(pacing.isStarving());",
             "try { session.renew(pacing.isStarving()); } catch (DatabaseException ignored) { }"),

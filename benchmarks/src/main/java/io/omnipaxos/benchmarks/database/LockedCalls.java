@@ -54,6 +54,7 @@ final class LockedCalls {
 
     private static final class Figures {
         final List<Double> millis = new ArrayList<>();
+        final List<Double> medians = new ArrayList<>();
         final List<Double> peaks = new ArrayList<>();
         final List<Double> oneKey = new ArrayList<>();
         long commits;
@@ -127,7 +128,9 @@ final class LockedCalls {
         for (int round = 0; round < ROUNDS; round++) {
             results.forEach((kind, figures) -> {
                 long before = commits();
-                figures.millis.addAll(times(kind));
+                List<Double> times = times(kind);
+                figures.millis.addAll(times);
+                figures.medians.add(at(times, 0.5));
                 figures.commits += commits() - before - 1;
                 figures.peaks.add(rate(kind, callers, false, SECONDS));
                 figures.oneKey.add(rate(kind, replicas.size(), true, SECONDS));
@@ -144,6 +147,23 @@ final class LockedCalls {
                 figures.commits / (double) figures.millis.size(),
                 at(figures.peaks, 0.5),
                 at(figures.oneKey, 0.5)));
+        Figures ours = results.get(Kind.FENCED);
+        Figures theirs = results.get(Kind.SHEDLOCK);
+        if (ours != null && theirs != null) {
+            System.out.printf(
+                    "| fenced against ShedLock: median (range) of the rounds | %s | | | %s | %s |%n",
+                    ratio(ours.medians, theirs.medians),
+                    ratio(ours.peaks, theirs.peaks),
+                    ratio(ours.oneKey, theirs.oneKey));
+        }
+    }
+
+    private static String ratio(List<Double> ours, List<Double> theirs) {
+        List<Double> ratios = IntStream.range(0, ROUNDS)
+                .mapToObj(round -> ours.get(round) / theirs.get(round))
+                .sorted()
+                .toList();
+        return "%.2f (%.2f to %.2f)".formatted(at(ratios, 0.5), ratios.get(0), at(ratios, 1));
     }
 
     private long commits() {

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.concurrent.Confinement;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.timers.AsyncCalls;
 import io.omnipaxos.internal.transaction.Listeners;
+import io.omnipaxos.internal.transaction.OwnCallback;
 import io.omnipaxos.leadership.WorkContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>Such a task inherits no lock, no grant and no part in a job's run. It keeps the token of a leadership, which outlasts the call.
  * The callbacks themselves keep everything.
  */
-public final class AfterCommitTasks implements TransactionExecutionListener {
+public final class AfterCommitTasks implements TransactionExecutionListener, OwnCallback {
 
     private AfterCommitTasks() {}
 
@@ -62,7 +63,7 @@ public final class AfterCommitTasks implements TransactionExecutionListener {
 
     /** A synchronization, because no listener precedes the callbacks of a commit that fails. */
     private record FirstCallback(TransactionExecution transaction, List<Object> ofCall)
-            implements TransactionSynchronization {
+            implements TransactionSynchronization, OwnCallback {
 
         @Override
         public int getOrder() {

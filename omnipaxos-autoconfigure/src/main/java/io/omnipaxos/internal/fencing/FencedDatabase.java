@@ -282,7 +282,7 @@ final class FencedDatabase {
     /** Deletes the row of a released lock. A failure leaves it to the sweep. */
     void delete(Grant grant) {
         cleanUp(grant, rows -> {
-            rows.delete(grant.resource.id(), grant.token);
+            rows.delete(grant.resource.id(), grant.token, true);
             return true;
         });
     }

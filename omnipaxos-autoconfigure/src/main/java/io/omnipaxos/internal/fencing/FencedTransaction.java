@@ -6,6 +6,8 @@ import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.slots.HeldSlot;
+import io.omnipaxos.internal.tenure.GrantedLock;
+import io.omnipaxos.internal.transaction.OwnCallback;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import java.sql.Connection;
@@ -95,7 +97,7 @@ final class FencedTransaction {
         return !execution.isReadOnly()
                 && fences.stream()
                         .map(Fence::grant)
-                        .anyMatch(grant -> grant.token == lock.fencingToken()
+                        .anyMatch(grant -> grant.token == GrantedLock.tokenOf(lock)
                                 && grant.resource.equals(
                                         Resource.of(grant.settings.clusterId(), Resource.Kind.LOCK, lock.key())));
     }
@@ -182,7 +184,7 @@ final class FencedTransaction {
         }
     }
 
-    private final class Completion implements TransactionSynchronization {
+    private final class Completion implements TransactionSynchronization, OwnCallback {
 
         @Override
         public void beforeCompletion() {

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.lock.FencedLock;
@@ -150,7 +151,7 @@ public final class Fencing {
             return invocation.proceed();
         }
         Resource resource = Resource.of(settings.clusterId(), Resource.Kind.LOCK, lock.key());
-        Grant grant = new Grant(settings, resource, lock.fencingToken(), lock::leaseState, run);
+        Grant grant = new Grant(settings, resource, GrantedLock.tokenOf(lock), lock::leaseState, run);
         // A caller's transaction keeps the lock beyond the call.
         if (managers != null && ManagerListener.isOutsideTransactions() && managers.beginsWritingTransaction(method)) {
             grant.endsWithTransaction = endsWithTransaction;

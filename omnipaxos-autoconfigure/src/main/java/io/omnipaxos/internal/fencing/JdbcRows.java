@@ -101,7 +101,8 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
     }
 
     private void insert(Resource resource, long time, Mark mark) throws SQLException {
-        update(
+        write(
+                time == 0 && resource.kind() == Resource.Kind.LOCK,
                 "INSERT INTO " + table + " (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?)",
                 resource.id(),
                 time,
@@ -127,7 +128,24 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
 
     @Override
     public void delete(String id, long token) throws SQLException {
-        update("DELETE FROM " + table + WHERE_RESOURCE + " AND token = ?", id, token);
+        delete(id, token, false);
+    }
+
+    /** @param mayBeLost only for a mark that its holder will never verify again */
+    void delete(String id, long token, boolean mayBeLost) throws SQLException {
+        write(mayBeLost, "DELETE FROM " + table + WHERE_RESOURCE + " AND token = ?", id, token);
+    }
+
+    /**
+     * On PostgreSQL, a write that may be lost does not wait for the disk or the standby. Any later commit makes it durable, so a
+     * transaction that has verified a new mark cannot outlive it. One that begins after its loss is refused.
+     */
+    private void write(boolean mayBeLost, String sql, Object... parameters) throws SQLException {
+        if (mayBeLost && dialect == SqlDialect.POSTGRESQL && connection.getAutoCommit()) {
+            query(sql + " RETURNING set_config('synchronous_commit', 'off', true)", row -> true, parameters);
+        } else {
+            update(sql, parameters);
+        }
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.internal.transaction.Listeners;
+import io.omnipaxos.internal.transaction.OwnCallback;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -29,14 +29,11 @@ import org.springframework.util.function.SingletonSupplier;
  * Fences the transactions of one transaction manager with the grants of their thread. It also tracks transactions without grants,
  * because a fenced method may be called within them. It belongs to no context: each grant brings its settings.
  */
-final class ManagerListener implements TransactionExecutionListener {
+final class ManagerListener implements TransactionExecutionListener, OwnCallback {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
 
     private static final ThreadLocal<@Nullable List<FencedTransaction>> OPEN = new ThreadLocal<>();
-
-    private static final Set<String> OWN_CALLBACKS =
-            Set.of("io.omnipaxos.internal.fencing", "io.omnipaxos.internal.locks");
 
     private final String name;
     private final PlatformTransactionManager manager;
@@ -109,8 +106,7 @@ final class ManagerListener implements TransactionExecutionListener {
                 && Stream.concat(
                                 jdbc.getTransactionExecutionListeners().stream(),
                                 TransactionSynchronizationManager.getSynchronizations().stream())
-                        .allMatch(callback ->
-                                OWN_CALLBACKS.contains(callback.getClass().getPackageName()));
+                        .allMatch(OwnCallback.class::isInstance);
     }
 
     @Nullable

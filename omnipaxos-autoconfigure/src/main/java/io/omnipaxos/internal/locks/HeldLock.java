@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.locks;
 
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
@@ -96,7 +97,7 @@ final class HeldLock {
     }
 
     /** The application's side of one acquisition. */
-    private final class Handle implements FencedLock {
+    private final class Handle implements GrantedLock {
 
         /** The result of a release that waits for a transaction. */
         private volatile @Nullable Boolean deferred;
@@ -104,6 +105,11 @@ final class HeldLock {
         @Override
         public String key() {
             return lock.key();
+        }
+
+        @Override
+        public long grantToken() {
+            return GrantedLock.tokenOf(lock);
         }
 
         @Override

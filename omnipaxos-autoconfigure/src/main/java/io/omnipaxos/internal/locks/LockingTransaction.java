@@ -2,6 +2,7 @@ package io.omnipaxos.internal.locks;
 
 import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.transaction.OwnCallback;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.LockLostException;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A transaction and the locks that protect it. It verifies them before its commit, and gives them up when it has completed. */
-final class LockingTransaction implements TransactionSynchronization {
+final class LockingTransaction implements TransactionSynchronization, OwnCallback {
 
     /** Counts the acquisitions, which orders them with the suspensions of transactions. */
     private static final AtomicLong ACQUISITIONS = new AtomicLong();

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.locks;
 
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.internal.tenure.SessionBound;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
@@ -27,6 +28,9 @@ public final class OpenLocks implements FencedLocks {
     private static final Logger LOGGER = LoggerFactory.getLogger(OpenLocks.class);
 
     private static final int FIRST_SWEEP = 1024;
+
+    /** A holder that has found its lock lost need not close it. This is its time to stop. */
+    private static final Duration AFTER_REPORTED_LOSS = Duration.ofSeconds(45);
 
     private final FencedLocks locks;
     private final Consumer<String> refused;
@@ -119,7 +123,7 @@ public final class OpenLocks implements FencedLocks {
         return handle;
     }
 
-    private final class Handle implements FencedLock {
+    private final class Handle implements GrantedLock {
 
         private final FencedLock lock;
 
@@ -161,6 +165,11 @@ public final class OpenLocks implements FencedLocks {
         }
 
         @Override
+        public long grantToken() {
+            return GrantedLock.tokenOf(lock);
+        }
+
+        @Override
         public long fencingToken() {
             return lock.fencingToken();
         }
@@ -170,8 +179,15 @@ public final class OpenLocks implements FencedLocks {
             boolean held = lock.isHeld();
             if (!held) {
                 toldOfLoss = Thread.currentThread();
+                expireUnlessClosed();
             }
             return held;
+        }
+
+        private synchronized void expireUnlessClosed() {
+            if (!closed && remainingNanos() > AFTER_REPORTED_LOSS.toNanos()) {
+                releaseAfter(AFTER_REPORTED_LOSS);
+            }
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.locks;
 
 import io.omnipaxos.internal.transaction.Listeners;
+import io.omnipaxos.internal.transaction.OwnCallback;
 import io.omnipaxos.internal.transaction.PersistenceContexts;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.ReactiveTransaction;
@@ -13,7 +14,7 @@ import org.springframework.transaction.support.ResourceTransactionManager;
  * Listens to a transaction manager, for what a synchronization cannot do: to know a transaction that is suspended when a lock is
  * closed, to verify locks after all synchronizations and the flush, and to notice reactive transactions.
  */
-public final class TransactionWatcher implements TransactionExecutionListener {
+public final class TransactionWatcher implements TransactionExecutionListener, OwnCallback {
 
     private final Object manager;
     private final boolean flushesOnCommit;

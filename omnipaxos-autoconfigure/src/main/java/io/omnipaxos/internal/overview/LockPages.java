@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -78,6 +79,7 @@ final class LockPages {
     LockPage read(Query query, Nodes nodes) {
         int limit = query.number("limit", DEFAULT_LIMIT, 1, MAX_LIMIT);
         String prefix = Objects.requireNonNullElse(query.text("prefix"), "");
+        readSlots();
         if (Stream.of("sort", "filter", "offset").map(query::text).allMatch(Objects::isNull)) {
             List<LockStatus> locks = coordinator.listLocks(prefix, key(query.text("after")), limit + 1);
             String next = locks.size() > limit ? cursor(locks.get(limit - 1).key()) : null;
@@ -95,6 +97,17 @@ final class LockPages {
                         nodes),
                 null,
                 found.total());
+    }
+
+    /** Other replicas announce a lock in a slot only after a delay. */
+    @SuppressWarnings("deprecation")
+    private void readSlots() {
+        if (coordinator.usesSlots()) {
+            coordinator
+                    .endedLocks()
+                    .completeOnTimeout(token -> false, 250, TimeUnit.MILLISECONDS)
+                    .join();
+        }
     }
 
     private synchronized CachedScan<Found> search(Search search, Predicate<String> filter) {

@@ -209,7 +209,9 @@ class NodeConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             Leaderships omniPaxosLeaderships,
             ObjectProvider<JsonMapper> jsonMapper,
+            Coordinator omniPaxosCoordinator,
             BeanFactory beanFactory) {
+        CurrentWork work = new CurrentWork(omniPaxosNode.leadership(), omniPaxosLeaderships);
         return new ReplicatedMaps(
                 omniPaxosServices.mapLog(omniPaxosNode),
                 omniPaxosServices.maps(),
@@ -217,6 +219,7 @@ class NodeConfiguration {
                 omniPaxosDerivedSettings.mapLimits(),
                 WatchThreads.of(omniPaxosNodeSettings.pid()),
                 Json.ofApplication(jsonMapper, beanFactory),
-                new CurrentWork(omniPaxosNode.leadership(), omniPaxosLeaderships)::hasToken);
+                // Asking the work would draw the token of a lock.
+                () -> omniPaxosCoordinator.boundTokens().length > 0 || work.hasToken());
     }
 }

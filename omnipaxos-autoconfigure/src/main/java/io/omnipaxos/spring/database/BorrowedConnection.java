@@ -32,6 +32,7 @@ final class BorrowedConnection {
     private final boolean autoCommit;
     private final boolean readsUncommitted;
     private final ServerSidePrepare serverSidePrepare;
+    private final boolean combinesStatements;
     private final Platform platform;
     private final String driverName;
     private final @Nullable String restoreLockWaits;
@@ -58,11 +59,13 @@ final class BorrowedConnection {
             connection.rollback();
         }
         connection.setAutoCommit(true);
-        this.readsUncommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
+        int isolation = connection.getTransactionIsolation();
+        this.readsUncommitted = isolation == Connection.TRANSACTION_READ_UNCOMMITTED;
         if (readsUncommitted) {
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         }
         this.serverSidePrepare = ServerSidePrepare.of(connection);
+        this.combinesStatements = serverSidePrepare.keepsPlans() && isolation <= Connection.TRANSACTION_READ_COMMITTED;
         DatabaseMetaData metaData = connection.getMetaData();
         this.platform = Platform.of(metaData.getDatabaseProductName());
         this.driverName = String.valueOf(metaData.getDriverName());
@@ -95,6 +98,11 @@ final class BorrowedConnection {
         return direct;
     }
 
+    /** Returns whether this reaches PostgreSQL without a pooler, and at an isolation level at which no statement is repeated. */
+    boolean combinesStatements() {
+        return combinesStatements;
+    }
+
     boolean hasWritten() {
         return hasWritten;
     }
@@ -125,7 +133,7 @@ final class BorrowedConnection {
             } catch (SQLException failure) {
                 boolean lostRace = ROLLED_BACK.contains(String.valueOf(failure.getSQLState()))
                         && failure.getErrorCode() != MYSQL_LOCK_WAIT_TIMEOUT;
-                if (attempt == MAX_ATTEMPTS || !lostRace) {
+                if (attempt == MAX_ATTEMPTS || !lostRace || sql.contains(DeferredWrite.BEGIN)) {
                     throw failure;
                 }
             } finally {

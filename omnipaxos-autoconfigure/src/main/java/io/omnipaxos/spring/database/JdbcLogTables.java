@@ -5,7 +5,6 @@ import io.omnipaxos.database.LogTables;
 import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.internal.slots.SlotChange;
 import io.omnipaxos.internal.slots.SlotTable;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.HashMap;
@@ -17,7 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.RowMapper;
-import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
 /** The statements of database mode. None depends on an update count, a clock, or the state of a database session. */
 final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
@@ -54,7 +52,7 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
     private static final String END_ABANDONED_WRITES = """
             SELECT pg_terminate_backend(pid) FROM pg_stat_activity
             WHERE usename = session_user AND datname = current_database() AND state = 'active' AND wait_event = 'ClientRead'
-            AND query ~ '^(INSERT INTO|UPDATE|DELETE FROM) ' AND strpos(query, ?) BETWEEN 8 AND 13
+            AND query ~ '^(INSERT INTO|UPDATE|DELETE FROM|BEGIN|COMMIT) ' AND strpos(query, ?) BETWEEN 8 AND 13
             AND query_start < now() - make_interval(secs => ?)""";
 
     private static final String LOG_START = "(SELECT c.log_start FROM omnipaxos_cluster c WHERE c.cluster_id = ?)";
@@ -75,6 +73,8 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
 
     private long skippedAtNanos = System.nanoTime();
 
+    private final DeferredWrite deferred;
+
     private record StoredCluster(int format, String application, ClusterRow row) {}
 
     /** A row of {@link #POLL}. */
@@ -94,6 +94,7 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
         this.connection = connection;
         this.platform = platform;
         this.names = names;
+        this.deferred = new DeferredWrite(connection, names.qualifiedPrefix(), this::write, this::writeFailed);
         this.keys = keys;
         this.cluster = cluster;
         this.application = application.substring(0, Math.min(application.length(), MAX_NAME_LENGTH));
@@ -173,7 +174,7 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
         Map<Long, SessionRow> sessions = new HashMap<>();
         Long anchorChecksum = null;
         Polled clusterRow = null;
-        for (Polled row : query(statement, mapper, values)) {
+        for (Polled row : deferred.query(sql(statement), mapper, values)) {
             long key = row.key();
             switch (row.kind()) {
                 case 1 ->
@@ -270,9 +271,10 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
 
     @Override
     public void renewSession(long id, long counter) {
-        update(
-                platform.durable(
-                        "UPDATE omnipaxos_session SET renewal_counter = ? WHERE cluster_id = ? AND session_id = ? AND renewal_counter < ?"),
+        deferred.write(
+                sql(
+                        platform.durable(
+                                "UPDATE omnipaxos_session SET renewal_counter = ? WHERE cluster_id = ? AND session_id = ? AND renewal_counter < ?")),
                 counter,
                 cluster,
                 id,
@@ -362,10 +364,16 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
                 && System.nanoTime() - skippedAtNanos > connection.timeout().toNanos()) {
             skippedAtNanos = System.nanoTime();
             writeTimedOut.set(true);
+            deferred.sendAlone();
         }
         changes.forEach(change -> freed[change.number()] = change.expected());
         SlotStatements update = SlotStatements.change(platform, cluster, changes);
-        update(platform.durable(update.text()), update.values());
+        deferred.write(sql(platform.durable(update.text())), update.values());
+    }
+
+    @Override
+    public void deferWrites() {
+        deferred.begin();
     }
 
     @Override
@@ -383,17 +391,18 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
     }
 
     private <T> List<T> query(String statement, RowMapper<T> mapper, Object... values) {
-        return connection.run(sql(statement), values, query -> {
-            try (ResultSet rows = query.executeQuery()) {
-                return new RowMapperResultSetExtractor<>(mapper).extractData(rows);
-            }
-        });
+        return connection.query(sql(statement), mapper, values);
     }
 
     private void insert(Table table, String columns, Object... values) {
         String key = Objects.requireNonNull(keys.get(table));
         try {
-            write(platform.durable(platform.insert(names.of(table), table, key, columns, values.length)), values);
+            String insert = platform.durable(platform.insert(names.of(table), table, key, columns, values.length));
+            if (table == Table.LOG) {
+                deferred.write(insert, values);
+            } else {
+                write(insert, values);
+            }
         } catch (DatabaseException failure) {
             if (failure.getCause() instanceof SQLException cause
                     && (POSTGRES_NO_KEY.equals(cause.getSQLState()) || cause.getErrorCode() == MYSQL_NO_KEY)) {
@@ -420,9 +429,13 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
         try {
             execute(statement, values);
         } catch (DatabaseException failure) {
-            writeTimedOut.set(failure.getCause() instanceof SQLTimeoutException);
+            writeFailed(failure);
             throw failure;
         }
+    }
+
+    private void writeFailed(DatabaseException failure) {
+        writeTimedOut.set(failure.getCause() instanceof SQLTimeoutException);
     }
 
     private void execute(String statement, Object[] values) {

@@ -1,9 +1,11 @@
 package io.omnipaxos.spring.database;
 
 import io.omnipaxos.database.DatabaseException;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
 /**
  * One connection that is kept until it fails, so that neither an exhausted pool nor the application's transactions delay a
@@ -79,6 +83,19 @@ final class ReservedConnection implements AutoCloseable {
                 close();
             }
         }
+    }
+
+    <T> List<T> query(String sql, RowMapper<T> mapper, Object[] values) {
+        return run(sql, values, query -> {
+            try (ResultSet rows = query.executeQuery()) {
+                return new RowMapperResultSetExtractor<>(mapper).extractData(rows);
+            }
+        });
+    }
+
+    boolean combinesStatements() {
+        BorrowedConnection current = connection;
+        return current != null && current.combinesStatements();
     }
 
     /** Has the next statement planned for the current size of the tables. */

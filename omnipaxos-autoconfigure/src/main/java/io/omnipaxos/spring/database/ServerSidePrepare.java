@@ -50,6 +50,10 @@ final class ServerSidePrepare {
         return Queries.tryFirstColumn(connection, "SELECT pg_backend_pid()").equals(List.of(String.valueOf(announced)));
     }
 
+    boolean keepsPlans() {
+        return keepsPlans;
+    }
+
     /** Makes the server plan the statements again, if it keeps their plans. */
     void discardPlans(Connection connection) throws SQLException {
         if (keepsPlans) {

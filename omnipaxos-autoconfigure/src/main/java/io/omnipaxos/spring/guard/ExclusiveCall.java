@@ -3,6 +3,7 @@ package io.omnipaxos.spring.guard;
 import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
@@ -194,7 +195,7 @@ final class ExclusiveCall implements GuardedCall {
                     "{} lost lock '{}' with token {} before it ended. Only fenced writes were protected from then on",
                     method,
                     lock.key(),
-                    lock.fencingToken());
+                    GrantedLock.tokenOf(lock));
         }
         observed.ended(failure, lost);
         return shared.endOwner();

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
@@ -88,13 +89,18 @@ final class SharedLock implements FencedLocks {
         }
     }
 
-    private final class Loan implements FencedLock {
+    private final class Loan implements GrantedLock {
 
         private final AtomicBoolean returned = new AtomicBoolean();
 
         @Override
         public String key() {
             return lock.key();
+        }
+
+        @Override
+        public long grantToken() {
+            return GrantedLock.tokenOf(lock);
         }
 
         @Override

@@ -90,6 +90,21 @@ abstract class FencedLocksContract {
     }
 
     @Test
+    void tokensRiseAcrossKeys() {
+        List<Long> tokens = new ArrayList<>();
+        for (String key : List.of("north", "south", "west", "north")) {
+            Replica replica = tokens.size() % 4 == 0 ? first : second;
+            try (FencedLock outer = replica.lock(key);
+                    FencedLock inner = replica.lock("in" + key)) {
+                long innermost = inner.fencingToken();
+                tokens.addAll(List.of(outer.fencingToken(), innermost));
+            }
+        }
+
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
     @SuppressWarnings("deprecation")
     void uncontendedLockIsGrantedInTheExpectedWay() {
         try (FencedLock lock = first.lock("uncontended")) {

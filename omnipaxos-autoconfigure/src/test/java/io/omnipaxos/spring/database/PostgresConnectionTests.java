@@ -19,7 +19,9 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -111,6 +113,38 @@ class PostgresConnectionTests extends ConnectionContract {
                     .isThrownBy(result::join)
                     .withMessageContaining("may not be durable");
         }
+    }
+
+    @Test
+    void deferredWriteCommitsBeforeItsPollAndFailsItIfTheStandbyDoesNotConfirm() {
+        JdbcLogTables tables = (JdbcLogTables) connect(poolWith("SET client_min_messages = error"), LONG_LEASE);
+        tables.insertSession(new SessionRow(1, 2, 3));
+        AtomicLong counter = new AtomicLong(2);
+        Callable<Boolean> isDeferred = () -> {
+            tables.deferWrites();
+            tables.renewSession(1, counter.incrementAndGet());
+            return !SERVER.query("SELECT renewal_counter FROM " + prefix + "session")
+                    .contains(counter.toString());
+        };
+        await().pollInSameThread().until(isDeferred);
+        assertThat(CompletableFuture.supplyAsync(() -> tables.poll(0, 1), task -> new Thread(task).start())
+                        .join()
+                        .sessions()
+                        .get(1L)
+                        .counter())
+                .isLessThan(counter.get());
+        assertThat(tables.poll(0, 1).sessions().get(1L).counter()).isEqualTo(counter.get());
+
+        await().pollInSameThread().until(isDeferred);
+        loseSynchronousStandby();
+        String cancel = "SELECT pg_cancel_backend(pid) " + WAITING_FOR_THE_STANDBY + " AND query LIKE 'COMMIT%'";
+        CompletableFuture<Void> cancelled = CompletableFuture.runAsync(
+                () -> await().until(() -> !SERVER.query(cancel).isEmpty()), task -> new Thread(task).start());
+
+        assertThatExceptionOfType(DatabaseException.class)
+                .isThrownBy(() -> tables.poll(0, 1))
+                .withMessageContaining("may not be durable");
+        cancelled.join();
     }
 
     @Test

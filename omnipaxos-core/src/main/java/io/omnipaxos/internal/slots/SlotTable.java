@@ -18,6 +18,12 @@ public interface SlotTable<P> {
     void changeSlots(List<SlotChange> changes);
 
     /**
+     * Until the next poll, lets a renewal, a log row or a change of slots share a round trip with the statement that follows it. Each
+     * still commits by itself and in order, but has succeeded only once that poll has.
+     */
+    void deferWrites();
+
+    /**
      * Polls the log, and reads slots as of the same instant.
      *
      * @param numbers the slots to read; not empty

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /** What a log with a lock table offers to the locks of its process. Thread-safe; no method blocks. */
 public interface Slots {
 
-    /** Sets the receiver of the views, which is called in order on the applying thread. It gets all slots with each idle poll. */
+    /** Sets the receiver of the views, which is called in order on the applying thread. Idle polls read the slots that are known to be taken. */
     void listen(Consumer<SlotView> listener);
 
     /** Sends a change once, after the earlier ones of its slot. A view reports the outcome. If it fails, it may take effect later. */
@@ -19,6 +19,12 @@ public interface Slots {
 
     /** Completes after a confirmed view of all slots that were read after this call. Never fails, but waits through an outage. */
     CompletableFuture<Void> refresh();
+
+    /** As {@link #refresh()}, for one slot. */
+    CompletableFuture<Void> confirm(int number);
+
+    /** Returns the counter of a replica's session row as it was last read, or 0. */
+    long renewalCounter(long session);
 
     /** Notes a token that the log's index must exceed if the database loses commits. */
     void noteToken(long token);

@@ -1,0 +1,174 @@
+package io.omnipaxos.database;
+
+import static io.omnipaxos.database.DatabaseLocksTest.granted;
+import static io.omnipaxos.database.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.coordination.LockStatus;
+import io.omnipaxos.coordination.VisibleTokens;
+import io.omnipaxos.internal.slots.Slot;
+import io.omnipaxos.lock.FencedLock;
+import io.omnipaxos.simulation.QuietNodes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The order of the tokens that holders read, on a database with lock slots. */
+@QuietNodes
+@SuppressWarnings("FutureReturnValueIgnored")
+class LockTokensTest {
+
+    private final DatabaseLocksTest replicas = new DatabaseLocksTest();
+    private final SimulatedCluster cluster = replicas.cluster;
+
+    @BeforeEach
+    void start() {
+        cluster.hasLockTable = true;
+        replicas.start(3);
+    }
+
+    @Test
+    void tokensRiseAcrossKeysAndReplicas() {
+        useWithoutReading("hot", 20);
+        List<Long> tokens = new ArrayList<>();
+        for (String key : List.of("hot", "cold", "other", "hot", "new", "cold")) {
+            FencedLock lock = lock(tokens.size() % 3, key);
+            tokens.add(read(lock));
+            lock.release();
+        }
+        cluster.time.pass(SECOND);
+
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
+        assertThat(replicas.coordinators.get(0).listLocks("omnipaxos", "", 1)).isEmpty();
+    }
+
+    @Test
+    void nestedLocksKeepTheirOrderWhicheverIsReadFirst() {
+        FencedLock outer = lock(0, "outer");
+        FencedLock middle = lock(0, LockWorkload.KEYS.get(1));
+        FencedLock inner = lock(0, LockWorkload.KEYS.get(0));
+
+        assertThat(read(inner)).isGreaterThan(read(middle));
+        assertThat(read(middle)).isGreaterThan(read(outer));
+    }
+
+    @Test
+    void waiterForTheOuterLockFollowsTheInnerToken() {
+        FencedLock outer = lock(0, "outer");
+        CompletableFuture<Optional<FencedLock>> waiter = replicas.request(1, "outer");
+        long inner = read(lock(0, "inner"));
+        outer.release();
+        cluster.time.pass(SECOND);
+
+        assertThat(VisibleTokens.known(granted(waiter))).isGreaterThan(inner);
+    }
+
+    @Test
+    void waiterFollowsTheTokensThatWereReadWhileItWaited() {
+        read(lock(1, "unrelated"));
+        FencedLock held = lock(0, "key");
+        CompletableFuture<Optional<FencedLock>> waiter = replicas.request(1, "key");
+        cluster.time.pass(SECOND);
+        long meanwhile = read(lock(2, "other"));
+        held.release();
+        cluster.time.pass(SECOND);
+
+        assertThat(read(granted(waiter))).isGreaterThan(meanwhile);
+    }
+
+    @Test
+    void innerTokenStaysBelowTheSuccessorOfAnExpiredOuterLock() {
+        lock(0, "outer").releaseAfter(Duration.ofSeconds(1));
+        FencedLock inner = lock(0, "inner");
+        cluster.time.pass(2 * SECOND);
+
+        assertThat(read(lock(1, "outer"))).isGreaterThan(read(inner));
+    }
+
+    @Test
+    void tokenThatIsReadAfterItsSessionStaysBelowAllLaterGrants() {
+        useWithoutReading("hot", 20);
+        FencedLock lost = lock(0, "hot");
+        cluster.replicas.get(0).computer.pause(10 * SECOND);
+        cluster.time.pass(12 * SECOND);
+
+        assertThat(VisibleTokens.known(lock(1, "cold"))).isGreaterThan(read(lost));
+    }
+
+    @Test
+    void waiterFollowsTheInnerTokenThatAFormerHolderReadsLate() {
+        lock(0, "outer");
+        CompletableFuture<Optional<FencedLock>> waiter = replicas.request(1, "outer");
+        cluster.time.pass(2 * SECOND);
+        FencedLock inner = lock(0, "inner");
+        cluster.replicas.get(0).computer.pause(10 * SECOND);
+        cluster.time.pass(12 * SECOND);
+
+        assertThat(read(granted(waiter))).isGreaterThan(read(inner));
+    }
+
+    @Test
+    void drawEndsWithTheLeaseAndTheLockResumes() {
+        FencedLock held = lock(0, "key");
+        cluster.unavailableUntil = cluster.time.now() + 12 * SECOND;
+        CompletableFuture<Long> token = VisibleTokens.read(held);
+        cluster.time.pass(11 * SECOND);
+        assertThat(token).isCompleted();
+
+        cluster.time.pass(5 * SECOND);
+        assertThat(held.isHeld()).isTrue();
+        assertThat(read(held)).isEqualTo(token.join());
+    }
+
+    @Test
+    void operatorSeesAndReleasesTheDrawnToken() {
+        FencedLock held = lock(0, "key");
+        long token = read(held);
+        cluster.time.pass(SECOND);
+        assertThat(replicas.coordinators.get(1).listLocks("key", "", 1))
+                .extracting(LockStatus::token)
+                .containsExactly(token);
+
+        replicas.coordinators.get(1).releaseLock("key", token, Duration.ZERO);
+        cluster.time.pass(SECOND);
+        assertThat(held.isHeld()).isFalse();
+    }
+
+    @Test
+    void logGrantsSimilarKeysWhileTheirTokensAreRead() {
+        read(lock(0, "account-1"));
+        assertThat(VisibleTokens.read(lock(0, "account-2"))).isCompleted();
+        lock(0, "order-1");
+        useWithoutReading("account-3", 10);
+        lock(0, "account-4");
+
+        assertThat(cluster.tables.takenSlots())
+                .extracting(Slot::key)
+                .contains("order-1", "account-4")
+                .doesNotContain("account-2");
+    }
+
+    private void useWithoutReading(String key, int times) {
+        for (int left = times; left > 0; left--) {
+            lock(0, key).release();
+            cluster.time.pass(0);
+        }
+    }
+
+    private FencedLock lock(int replica, String key) {
+        CompletableFuture<Optional<FencedLock>> request = replicas.request(replica, key);
+        cluster.time.pass(SECOND / 10);
+        return granted(request);
+    }
+
+    private long read(FencedLock lock) {
+        CompletableFuture<Long> token = VisibleTokens.read(lock);
+        cluster.time.pass(SECOND / 10);
+        assertThat(token).isCompleted();
+        return token.join();
+    }
+}
