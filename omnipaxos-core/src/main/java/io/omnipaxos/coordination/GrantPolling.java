@@ -21,6 +21,9 @@ final class GrantPolling {
     /** Places further back are not counted; the idle polls are more frequent anyway. */
     private static final int MAX_PLACE = 200;
 
+    /** Limits the expected time of a holder, so that a slow one does not delay the quick ones after it. */
+    private static final long MAX_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
     private final SlotLocks slots;
     private final Map<String, Wait> waits = new HashMap<>();
 
@@ -39,10 +42,11 @@ final class GrantPolling {
 
     /** Starts over at the shortest interval, because the key has changed hands. */
     void changed(String key) {
-        Wait former = waits.remove(key);
-        if (former != null) {
-            former.timer.cancel(false);
-            queued(former.session, key);
+        Wait wait = waits.get(key);
+        if (wait != null) {
+            wait.timer.cancel(false);
+            wait.sinceNanos = wait.session.attachment.host.nanos();
+            wait.schedule();
         }
     }
 
@@ -54,7 +58,13 @@ final class GrantPolling {
 
         private final SessionLease session;
         private final String key;
-        private final long sinceNanos;
+        private long sinceNanos;
+
+        /** The furthest place that the session has had in the queue since it last moved back, and when. */
+        private int firstPlace;
+
+        private long firstPlaceNanos;
+        private int place = -1;
         private Future<?> timer = CompletableFuture.completedFuture(null);
 
         Wait(SessionLease session, String key) {
@@ -78,8 +88,23 @@ final class GrantPolling {
             ahead += slot == null ? 0 : 1;
             long unchanged = session.attachment.host.nanos() - sinceNanos;
             long interval = Math.max(MIN_INTERVAL_NANOS * (1 + 2L * ahead), unchanged / BACK_OFF_DIVISOR * (1 + ahead));
-            timer = session.attachment.later(interval, () -> poll(interval));
+            long delay = Math.max(interval, expectedWait(ahead) / 2);
+            timer.cancel(false);
+            timer = session.attachment.later(delay, () -> poll(delay));
             return true;
+        }
+
+        /** Returns the time until the session is next, at the pace at which it has moved up. */
+        private long expectedWait(int ahead) {
+            long now = session.attachment.host.nanos();
+            if (ahead > place) {
+                firstPlace = ahead;
+                firstPlaceNanos = now;
+            }
+            place = ahead;
+            return ahead == firstPlace
+                    ? 0
+                    : ahead * Math.min(MAX_TURN_NANOS, (now - firstPlaceNanos) / (firstPlace - ahead));
         }
 
         /** A recent poll for another reason serves as well, so the number of keys does not multiply the polls. */

@@ -1,6 +1,8 @@
 package io.omnipaxos.leadership;
 
 import io.omnipaxos.internal.concurrent.Confinement;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +81,13 @@ public final class WorkContext {
 
     /** Returns the values of all {@linkplain Key keys} that have this type, in no particular order. */
     public <T> List<T> values(Class<T> type) {
-        return values.values().stream().filter(type::isInstance).map(type::cast).toList();
+        List<T> found = new ArrayList<>();
+        for (Object value : values.values()) {
+            if (type.isInstance(value)) {
+                found.add(type.cast(value));
+            }
+        }
+        return Collections.unmodifiableList(found);
     }
 
     /** Returns both contexts as one. The other context takes precedence where both have the same leadership. */

@@ -80,6 +80,23 @@ class DatabaseLocksTest {
     }
 
     @Test
+    void replicaFarBackInAMovingQueuePollsAtItsPace() {
+        start(2);
+        List<CompletableFuture<Optional<FencedLock>>> ahead =
+                IntStream.range(0, 20).mapToObj(place -> request(0, "key")).toList();
+        CompletableFuture<Optional<FencedLock>> last = request(1, "key");
+        long statements = 0;
+        for (CompletableFuture<Optional<FencedLock>> holder : ahead) {
+            statements += statementsDuring(25 * MILLISECOND, 1);
+            Future<?> unused = granted(holder).release();
+        }
+        cluster.time.pass(5 * MILLISECOND);
+
+        assertThat(granted(last).isHeld()).isTrue();
+        assertThat(statements).isLessThan(40);
+    }
+
+    @Test
     void pollingEndsWithTheWait() {
         start(3);
         FencedLock held = granted(request(0, "key"));

@@ -73,8 +73,11 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
     static List<FencedTransaction> open() {
         List<FencedTransaction> open = OPEN.get();
         // Spring calls no listener if a synchronization fails the commit with a TransactionException.
-        return open == null
-                ? List.of()
+        if (open == null) {
+            return List.of();
+        }
+        return open.size() == 1 && !open.get(0).isCompleted()
+                ? open
                 : open.stream().filter(other -> !other.isCompleted()).toList();
     }
 
@@ -142,7 +145,7 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
             transaction.beforeBegin(Grant.current());
             List<FencedTransaction> open = new ArrayList<>(open());
             open.add(transaction);
-            OPEN.set(open);
+            OPEN.set(List.copyOf(open));
         }
     }
 

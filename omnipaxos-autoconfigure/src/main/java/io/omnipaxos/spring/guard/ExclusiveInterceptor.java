@@ -11,7 +11,6 @@ import io.omnipaxos.lock.LockException;
 import io.omnipaxos.spring.LockLostException;
 import io.omnipaxos.spring.LockTakenException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +18,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -133,16 +130,17 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         if (!(invocation instanceof ProxyMethodInvocation call && call.getProxy() instanceof Advised proxy)) {
             return false;
         }
-        List<Advice> chain =
-                Stream.of(proxy.getAdvisors()).map(Advisor::getAdvice).toList();
-        int next = chain.indexOf(this) + 1;
-        return next > 0
-                && next < chain.size()
-                && chain.get(next).getClass().getName().equals(TRANSACTION_ADVICE)
-                && chain.stream()
-                                .filter(advice -> advice.getClass().getName().equals(TRANSACTION_ADVICE))
-                                .count()
-                        == 1;
+        Advisor[] chain = proxy.getAdvisors();
+        boolean follows = false;
+        for (int index = 0; index < chain.length; index++) {
+            if (chain[index].getAdvice().getClass().getName().equals(TRANSACTION_ADVICE)) {
+                if (follows || index == 0 || !equals(chain[index - 1].getAdvice())) {
+                    return false;
+                }
+                follows = true;
+            }
+        }
+        return follows;
     }
 
     /** The result completes after the release, so that a call which follows it does not find the lock taken. */
