@@ -47,7 +47,7 @@ final class TenantSelection {
                             + " selects the tenant before the handler can set it, and all keys would write to the default tenant",
                     ACTION));
         }
-        if (!isPlain(dataSource)) {
+        if (!Pools.isPlain(dataSource) && !Pools.leadsTo(dataSource, Pools.find(dataSource))) {
             LOGGER.warn(
                     "The keyed job {} is transactional, so it takes its connection from {} before the handler runs. If that"
                             + " data source selects a database or schema, a tenant that the handler sets has no effect. {}",
@@ -66,19 +66,5 @@ final class TenantSelection {
                         && bean.getPropertyValue(path) instanceof Map<?, ?> properties
                         && (properties.containsKey("hibernate.tenant_identifier_resolver")
                                 || properties.containsKey("hibernate.multi_tenant_connection_provider")));
-    }
-
-    /** Whether it is a known pool or a driver's data source, without code that could change its connections. */
-    private static boolean isPlain(DataSource dataSource) {
-        DataSource pool = Pools.find(dataSource);
-        return Pools.leadsTo(dataSource, pool)
-                || (Pools.isUnmodified(dataSource)
-                        && Stream.of(
-                                        "org.springframework.jdbc.",
-                                        "org.postgresql.",
-                                        "org.mariadb.",
-                                        "com.mysql.",
-                                        "org.h2.")
-                                .anyMatch(pool.getClass().getName()::startsWith));
     }
 }

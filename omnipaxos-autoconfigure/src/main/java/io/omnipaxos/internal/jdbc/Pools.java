@@ -28,6 +28,11 @@ public final class Pools {
 
     private static final Set<String> PLAIN_POOLS = Set.of(HIKARI, DBCP, "org.apache.tomcat.jdbc.pool.DataSourceProxy");
 
+    /** The classes of drivers, and of other pools, that connect to one database. */
+    private static final String PLAIN_TYPES =
+            "(org.postgresql|org.mariadb|com.mysql|org.h2|com.mchange|oracle.ucp|io.agroal)\\..*"
+                    + "|com.alibaba.druid.pool.DruidDataSource|org.springframework.jdbc.*(Driver|DriverManager|Embedded|SingleConnection)DataSource(Proxy)?";
+
     private static final List<String> SIZES = List.of("maximumPoolSize", "maxActive", "maxTotal", "maxPoolSize");
 
     private Pools() {}
@@ -72,7 +77,20 @@ public final class Pools {
                 : null;
     }
 
-    /** Returns whether no proxy can change the connections on their way from the pool. */
+    /** Returns whether all connections are known to reach the same database and schema. Any unknown class may route them. */
+    public static boolean isPlain(@Nullable DataSource dataSource) {
+        if (dataSource instanceof DelegatingDataSource proxy) {
+            return (proxy.getClass() == LazyConnectionDataSourceProxy.class
+                            || proxy.getClass() == TransactionAwareDataSourceProxy.class)
+                    && isPlain(proxy.getTargetDataSource());
+        }
+        return dataSource != null
+                && !(dataSource instanceof AbstractRoutingDataSource)
+                && (leadsTo(dataSource, dataSource)
+                        || dataSource.getClass().getName().matches(PLAIN_TYPES));
+    }
+
+    /** Returns whether no known proxy can change the connections on their way from the pool. */
     public static boolean isUnmodified(DataSource dataSource) {
         if (dataSource instanceof LazyConnectionDataSourceProxy
                 || dataSource instanceof TransactionAwareDataSourceProxy) {
