@@ -8,6 +8,7 @@ import io.omnipaxos.fixtures.DatabaseServer;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.spring.Exclusive;
+import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.StaleTokenException;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import jakarta.persistence.Entity;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
+import org.hibernate.Session;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +42,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -108,7 +111,23 @@ class FencedJpaTests {
                     JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
                     check(bank, accounts, context.getBean(PlatformTransactionManager.class), jdbc);
                     checkOpenInView(bank, accounts, context.getBean(EntityManagerFactory.class), jdbc);
+                    checkIsolationOfARun(bank, accounts, context.getBean(EntityManagerFactory.class), jdbc);
                 });
+    }
+
+    private static void checkIsolationOfARun(
+            Bank bank, Accounts accounts, EntityManagerFactory factory, JdbcTemplate jdbc) {
+        bank.once(() -> {
+            EntityManager entities = EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
+            entities.unwrap(Session.class)
+                    .doWork(connection -> connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ));
+            entities.createNativeQuery("set transaction isolation level serializable")
+                    .executeUpdate();
+            accounts.findById(1L).orElseThrow().balance++;
+        });
+
+        assertThat(jdbc.queryForObject("select balance from account", Long.class))
+                .isEqualTo(5);
     }
 
     /** The entity manager keeps the pool's last connection between its transactions. */
@@ -189,6 +208,12 @@ class FencedJpaTests {
     interface Accounts extends JpaRepository<Account, Long> {}
 
     static class Bank {
+
+        @RunOnce(value = "interest", waitFor = "20s", fenced = true)
+        @Transactional
+        public void once(Runnable body) {
+            body.run();
+        }
 
         @Exclusive(key = "'bank'", waitFor = "20s", fenced = true)
         @Transactional

@@ -5,7 +5,6 @@ import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 final class Disruptions {
 
     private static final int MAX_CAUSES = 20;
-
-    /** MariaDB and MySQL, and H2. */
-    private static final Set<Integer> LOCK_TIMEOUT_CODES = Set.of(1205, 50200);
 
     private Disruptions() {}
 
@@ -31,9 +27,7 @@ final class Disruptions {
 
     /** The database does not say who holds the lock, so any holder may be a former one. */
     static boolean isLockTimeout(@Nullable Throwable failure) {
-        return anyCause(
-                failure,
-                cause -> "55P03".equals(cause.getSQLState()) || LOCK_TIMEOUT_CODES.contains(cause.getErrorCode()));
+        return anyCause(failure, SqlDialect::isLockTimeout);
     }
 
     private static boolean anyCause(@Nullable Throwable failure, Predicate<SQLException> test) {

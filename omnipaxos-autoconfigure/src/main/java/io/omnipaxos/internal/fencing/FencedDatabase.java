@@ -58,7 +58,6 @@ final class FencedDatabase {
     private final OpenTransactions openTransactions = new OpenTransactions();
     private final LockedRows lockedRows = new LockedRows();
     private final AtomicBoolean tagsSessions = new AtomicBoolean(true);
-    private final SessionNames sessionNames = new SessionNames();
     private final SideConnections sideConnections = new SideConnections();
     private final AtomicLong lockRaises = new AtomicLong();
     private volatile @Nullable Boolean verifiesSlots;
@@ -93,7 +92,7 @@ final class FencedDatabase {
         }
     }
 
-    private interface Statements<T> {
+    interface Statements<T> {
         T run(JdbcRows rows) throws SQLException;
     }
 
@@ -101,7 +100,7 @@ final class FencedDatabase {
         this.dataSource = dataSource;
         DataSource target = Pools.behindLazyProxy(dataSource);
         this.isLazy = target != null;
-        this.routesLate = target != null && !Pools.isUnmodified(target);
+        this.routesLate = target != null && !Pools.isPlain(target);
     }
 
     DataSource dataSource() {
@@ -118,10 +117,6 @@ final class FencedDatabase {
         return routesLate;
     }
 
-    SessionNames sessionNames() {
-        return sessionNames;
-    }
-
     SessionTags newTags() {
         return new SessionTags(tagsSessions);
     }
@@ -133,7 +128,7 @@ final class FencedDatabase {
         BooleanSupplier isConnected = () -> !isLazy || !connection.toString().contains("Lazy Connection proxy");
         return openTransactions.entry(isConnected, () -> {
             String tag = tags.anyName();
-            Aborts.abort(connection);
+            Aborts.abort(connection, tag == null ? null : other -> SessionTags.endSession(rows(other, settings), tag));
             if (tag != null) {
                 try {
                     // Callers that wait for this transaction may have exhausted the pool.
@@ -212,9 +207,6 @@ final class FencedDatabase {
     }
 
     private Fence raise(Grant grant, JdbcRows table) throws SQLException {
-        if (grant.blocksSuccessor) {
-            sessionNames.prepare(table);
-        }
         FenceRows rows = new NonBlockingRows(table, grant, lockedRows);
         boolean isLock = grant.resource.kind() == Resource.Kind.LOCK;
         if (isLock && !grant.databases.contains(this)) {
@@ -287,14 +279,6 @@ final class FencedDatabase {
         });
     }
 
-    StoredTimes.Lookup lookUpTime(Grant grant, JobRun run) throws SQLException {
-        return execute(grant.settings, null, rows -> StoredTimes.lookUp(rows, grant, run));
-    }
-
-    RowAddresses addresses(FencingSettings settings, List<Resource> resources) throws SQLException {
-        return execute(settings, null, rows -> RowAddresses.of(rows, resources));
-    }
-
     /** Deletes the times of a job that can no longer be repeated. A failure leaves them to the next run. */
     void deleteOldTimes(Grant grant, JobRun run) {
         cleanUp(grant, rows -> {
@@ -339,8 +323,7 @@ final class FencedDatabase {
                 || !TransactionSynchronizationManager.getResourceMap().isEmpty();
     }
 
-    private <T> T execute(FencingSettings settings, @Nullable Connection busy, Statements<T> statements)
-            throws SQLException {
+    <T> T execute(FencingSettings settings, @Nullable Connection busy, Statements<T> statements) throws SQLException {
         return execute(settings, busy, mayHoldConnection(), STATEMENT_SECONDS, statements);
     }
 

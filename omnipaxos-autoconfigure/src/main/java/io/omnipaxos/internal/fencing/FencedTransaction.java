@@ -34,6 +34,7 @@ final class FencedTransaction {
     private @Nullable ConnectionHolder holder;
     private @Nullable OwnTransaction own;
     private @Nullable SessionTags tags;
+    private @Nullable SessionNames names;
     private RowAddresses addresses = RowAddresses.NONE;
     private OpenTransactions.@Nullable Entry abortable;
     private boolean isCommitting;
@@ -130,12 +131,14 @@ final class FencedTransaction {
             return;
         }
         tag();
-        Grant first = fences.get(0).grant();
         try {
-            if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
-                database()
-                        .sessionNames()
-                        .add(rows(first), fences.stream().map(Fence::mark).toList());
+            JdbcRows rows = rows(fences.get(0).grant());
+            if (!execution.isReadOnly()
+                    && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)
+                    && rows.dialect() == SqlDialect.POSTGRESQL
+                    && TransactionSynchronizationManager.isSynchronizationActive()) {
+                names = names == null ? new SessionNames(rows) : names;
+                names.show(fences.stream().map(Fence::mark).toList());
             }
         } catch (SQLException closed) {
             // The next statement reports it.
@@ -263,16 +266,13 @@ final class FencedTransaction {
             return;
         }
         try {
-            own = new OwnTransaction(
-                    grant, run, run.isRecorded() ? database().lookUpTime(grant, run) : StoredTimes.Lookup.NEW);
-            if (run.isRecorded()) {
-                addresses = database()
-                        .addresses(
-                                grant.settings,
-                                fences.stream()
-                                        .map(fence -> fence.grant().resource)
-                                        .toList());
-            }
+            var resources = fences.stream().map(fence -> fence.grant().resource).toList();
+            FencedDatabase.Statements<StoredTimes.Lookup> lookUp = rows -> {
+                addresses = RowAddresses.of(rows, resources, grant.job(run), run.scheduledAt());
+                return StoredTimes.lookUp(rows, grant, run, addresses);
+            };
+            var found = run.isRecorded() ? database().execute(grant.settings, null, lookUp) : StoredTimes.Lookup.NEW;
+            own = new OwnTransaction(grant, run, found);
         } catch (SQLException failure) {
             throw translate(failure);
         }
@@ -290,7 +290,7 @@ final class FencedTransaction {
         boolean enters = part.claimTime();
         try {
             if (!database().routesLate()) {
-                part.insertMarker(rows(part.grant));
+                part.watchForRollback(rows(part.grant));
             }
         } catch (SQLException failure) {
             throw translate(failure);

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.Aborts;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -173,8 +174,8 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
         insert(job, time, new Mark(token, 0));
     }
 
-    void deleteTime(Resource job, long time) throws SQLException {
-        update("DELETE FROM " + table + " WHERE resource_id = ? AND scheduled_time = ?", job.id(), time);
+    boolean deleteTime(Resource job, long time) throws SQLException {
+        return 0 < update("DELETE FROM " + table + " WHERE resource_id = ? AND scheduled_time = ?", job.id(), time);
     }
 
     /** Returns the rows of the table that another connection to the same database finds under this name, or would create. */
@@ -267,7 +268,7 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
     private <T> T execute(String sql, Object[] parameters, Execution<T> execution) throws SQLException {
         try (NetworkTimeout bound = bound();
                 PreparedStatement statement = connection.prepareStatement(sql)) {
-            if (dialect != SqlDialect.H2) {
+            if (dialect != SqlDialect.H2 && !Aborts.timesOutByNumber(connection)) {
                 statement.setQueryTimeout(timeoutSeconds);
             }
             for (int i = 0; i < parameters.length; i++) {

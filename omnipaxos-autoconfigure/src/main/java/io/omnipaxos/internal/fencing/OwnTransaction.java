@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.ConcurrencyFailureException;
@@ -38,6 +39,7 @@ final class OwnTransaction {
     private boolean storesTime;
     private boolean decidesOutcome;
     private long marker;
+    private @Nullable RollbackWatch watch;
 
     OwnTransaction(Grant grant, JobRun run, StoredTimes.Lookup lookup) {
         this.grant = grant;
@@ -62,11 +64,13 @@ final class OwnTransaction {
     }
 
     /**
-     * After a deadlock, InnoDB and H2 roll the whole transaction back and silently begin another one. A row that this one has inserted
-     * first shows that. A savepoint would not do, because it also disappears in the implicit commit of a DDL statement.
+     * After a deadlock, InnoDB and H2 roll the whole transaction back and silently begin another one. On H2, a row that this one has
+     * inserted first shows that. H2 commits it if the method changes the isolation.
      */
-    void insertMarker(JdbcRows rows) throws SQLException {
-        if (decidesOutcome && marker == 0 && rows.dialect() != SqlDialect.POSTGRESQL) {
+    void watchForRollback(JdbcRows rows) throws SQLException {
+        if (decidesOutcome && watch == null && rows.dialect() == SqlDialect.MYSQL) {
+            watch = RollbackWatch.begin(rows);
+        } else if (decidesOutcome && marker == 0 && rows.dialect() == SqlDialect.H2) {
             marker = ThreadLocalRandom.current().nextLong(Long.MIN_VALUE, StoredTimes.END_OF_MARKERS);
             rows.insertTime(grant.job(run), marker, grant.token);
         }
@@ -102,13 +106,10 @@ final class OwnTransaction {
                     "The transaction of " + run.jobName() + " was rolled back, because its method did not complete");
         }
         Resource job = grant.job(run);
-        if (marker != 0) {
-            if (!rows.hasTime(job, marker)) {
-                throw new ConcurrencyFailureException("The transaction of " + run.jobName()
-                        + " cannot commit, because the database has rolled back its first part, as after a deadlock."
-                        + " Do not catch that exception, or use a transaction for each item");
-            }
-            rows.deleteTime(job, marker);
+        if ((watch != null && watch.wasRolledBack(rows)) || (marker != 0 && !rows.deleteTime(job, marker))) {
+            throw new ConcurrencyFailureException("The transaction of " + run.jobName()
+                    + " cannot commit, because the database has rolled back its first part, as after a deadlock."
+                    + " Do not catch that exception, or use a transaction for each item");
         }
         if (storesTime && state == State.COMPLETE) {
             try (NetworkTimeout bound = rows.bound()) {

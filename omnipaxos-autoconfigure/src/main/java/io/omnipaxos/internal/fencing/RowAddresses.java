@@ -3,7 +3,7 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,19 +17,23 @@ record RowAddresses(Map<String, String> byId) {
 
     static final RowAddresses NONE = new RowAddresses(Map.of());
 
-    /** Must run outside the transaction. */
-    static RowAddresses of(JdbcRows rows, List<Resource> resources) throws SQLException {
+    private static final String TIME = "time";
+
+    /** Must run outside the transaction. Also looks for the time of the run, which saves a query. */
+    static RowAddresses of(JdbcRows rows, List<Resource> resources, Resource job, long time) throws SQLException {
         if (rows.dialect() != SqlDialect.POSTGRESQL) {
             return NONE;
         }
         Map<String, String> byId = new HashMap<>();
+        List<Object> keys = new ArrayList<>(List.of(job.id(), time));
+        resources.forEach(resource -> keys.add(resource.id()));
         try {
             rows.query(
-                            "SELECT resource_id, ctid FROM " + rows.table()
-                                    + " WHERE scheduled_time = 0 AND resource_id IN ("
-                                    + String.join(", ", Collections.nCopies(resources.size(), "?")) + ")",
-                            row -> Map.entry(row.getString(1), row.getString(2)),
-                            resources.stream().map(Resource::id).toArray())
+                            "SELECT resource_id, ctid, scheduled_time FROM " + rows.table()
+                                    + " WHERE (resource_id, scheduled_time) IN ((?, ?)"
+                                    + ", (?, 0)".repeat(resources.size()) + ")",
+                            row -> Map.entry(row.getLong(3) == time ? TIME : row.getString(1), row.getString(2)),
+                            keys.toArray())
                     .forEach(row -> byId.put(row.getKey(), row.getValue()));
         } catch (SQLException failure) {
             // Views, and other products with PostgreSQL's protocol, have no addresses.
@@ -38,6 +42,10 @@ record RowAddresses(Map<String, String> byId) {
             }
         }
         return new RowAddresses(byId);
+    }
+
+    boolean mayHaveTime() {
+        return byId.isEmpty() || byId.containsKey(TIME);
     }
 
     /** Returns the addresses if the transaction of these rows needs them. */

@@ -27,11 +27,10 @@ enum SqlDialect {
 
     private static final Set<String> MISSING_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
     private static final int MYSQL_DUPLICATE_KEY = 1062;
-    private static final int MYSQL_LOCK_TIMEOUT = 1205;
     private static final int MYSQL_READ_ONLY = 1290;
     private static final int H2_READ_ONLY = 90097;
-    private static final int H2_LOCK_TIMEOUT = 50200;
     private static final int H2_CONCURRENT_UPDATE = 90131;
+    private static final Set<Integer> MYSQL_H2_LOCK_TIMEOUT = Set.of(1205, 50200);
 
     final String lockingRead;
 
@@ -85,10 +84,12 @@ enum SqlDialect {
     /** Whether a statement lost against another one, as in a lock timeout or a deadlock on InnoDB's gap locks, and can be repeated. */
     static boolean isConflict(SQLException failure) {
         return state(failure).startsWith("40")
-                || state(failure).equals(LOCK_NOT_AVAILABLE)
-                || failure.getErrorCode() == MYSQL_LOCK_TIMEOUT
-                || failure.getErrorCode() == H2_LOCK_TIMEOUT
+                || isLockTimeout(failure)
                 || failure.getErrorCode() == H2_CONCURRENT_UPDATE;
+    }
+
+    static boolean isLockTimeout(SQLException failure) {
+        return state(failure).equals(LOCK_NOT_AVAILABLE) || MYSQL_H2_LOCK_TIMEOUT.contains(failure.getErrorCode());
     }
 
     /** Whether the server was too slow for a statement, or did not respond at all. */

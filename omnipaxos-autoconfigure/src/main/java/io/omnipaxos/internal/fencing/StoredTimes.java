@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class StoredTimes {
 
-    /** Lower values are no times, but {@linkplain OwnTransaction#insertMarker markers} that an implicit commit has left. */
+    /** Lower values are no times, but {@linkplain OwnTransaction#watchForRollback markers} that an implicit commit has left. */
     static final long END_OF_MARKERS = Long.MIN_VALUE / 2;
 
     enum Lookup {
@@ -26,10 +26,10 @@ final class StoredTimes {
 
     private StoredTimes() {}
 
-    static Lookup lookUp(JdbcRows rows, Grant grant, JobRun run) throws SQLException {
+    static Lookup lookUp(JdbcRows rows, Grant grant, JobRun run, RowAddresses addresses) throws SQLException {
         Resource job = grant.job(run);
         long time = run.scheduledAt();
-        if (rows.hasTime(job, time)) {
+        if (addresses.mayHaveTime() && rows.hasTime(job, time)) {
             return Lookup.STORED;
         }
         boolean isForgotten = precedesRestore(time, grant.token)

@@ -10,7 +10,7 @@
  *   <li>{@code resource_id}, the first part of the key: the SHA-256 of {@code <cluster-id>:<kind>:<name>} in UTF-16BE,
  *       as lower-case hexadecimal.
  *   <li>{@code scheduled_time}, the second part: for a job, a time whose transaction has committed, in epoch
- *       milliseconds; otherwise 0. A value below -2<sup>62</sup> marks the beginning of a run's transaction, which deletes it
+ *       milliseconds; otherwise 0. A value below -2<sup>62</sup> marks the beginning of a run's transaction on H2, which deletes it
  *       before its commit.
  *   <li>{@code cluster_id}: the value of {@code omnipaxos.cluster-id}. Tests append {@code .test}, and a single node with in-memory
  *       storage appends {@code .memory} in all rows but its times.
@@ -34,10 +34,10 @@
  *
  * <p>Each transaction takes one query before it and one within it. A new leader adds an update, and each lock an insert
  * and a delete. A job doubles the two queries, because it also checks a row of its own, and adds two queries, an insert
- * and a delete for each run. On PostgreSQL, a run has two more queries for
+ * and a delete for each run. On PostgreSQL, a run has one more query for
  * {@linkplain io.omnipaxos.internal.fencing.RowAddresses serializable transactions}, and five more statements if it is one. Each
- * of its transactions also sets its {@linkplain io.omnipaxos.internal.fencing.SessionNames name}. On the other databases, a run has three
- * more statements for its marker.
+ * of its transactions also sets and restores its {@linkplain io.omnipaxos.internal.fencing.SessionNames name}. On MariaDB and MySQL, a
+ * run has three more statements to {@linkplain io.omnipaxos.internal.fencing.RollbackWatch detect a rollback}, and on H2 two.
  *
  * <p>On MariaDB and MySQL, each transaction also takes and releases its {@linkplain io.omnipaxos.internal.fencing.SessionTags tags},
  * in two statements that touch no table. On PostgreSQL, the idle timeout is part of the verification and costs nothing. Replacing a

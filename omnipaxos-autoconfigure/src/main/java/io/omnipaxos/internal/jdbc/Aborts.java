@@ -4,27 +4,40 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Ends the transaction of a connection that another thread may be using. */
+/**
+ * Ends the transaction of a connection that another thread may be using. The drivers of MariaDB and MySQL would send {@code KILL} with
+ * the session's number on a new connection. After a failover, that number belongs to an unrelated session.
+ */
 public final class Aborts {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Aborts.class);
 
     private Aborts() {}
 
+    /** Returns whether a query timeout makes the driver kill by number. Only MariaDB's driver and server together avoid that. */
+    public static boolean timesOutByNumber(Connection connection) throws SQLException {
+        return "MySQL".equals(connection.getMetaData().getDatabaseProductName());
+    }
+
     /**
-     * The connection must not return to its pool meanwhile. MariaDB's driver also ends a running statement, but MySQL's leaves that to
-     * the caller, and H2 lets it finish.
+     * The connection must not return to its pool meanwhile. MySQL's driver leaves a running statement to the caller, and H2 lets it finish.
+     *
+     * @param endSession with MariaDB's driver, identifies and ends the session through another connection
      */
-    public static void abort(Connection connection) {
+    public static void abort(Connection connection, @Nullable ConnectionCallback<?> endSession) {
         Runnable cancel = postgresCancellation(connection);
         // PgBouncer forwards a cancellation only while its client is connected.
         cancel.run();
         try {
+            closeMariaDb(connection, endSession);
             connection.abort(Runnable::run);
         } catch (SQLException | RuntimeException failure) {
             LOGGER.debug("Could not abort a connection", failure);
@@ -37,6 +50,33 @@ public final class Aborts {
         } catch (SQLException expected) {
             LOGGER.trace("The aborted connection is closed", expected);
         }
+    }
+
+    /** The abort of a closed client sends nothing. Closing waits for a running statement, so the session is ended first. */
+    private static void closeMariaDb(Connection connection, @Nullable ConnectionCallback<?> endSession)
+            throws SQLException {
+        Class<?> type = Pools.load("org.mariadb.jdbc.Connection");
+        if (type == null || !connection.isWrapperFor(type)) {
+            return;
+        }
+        Object client = call(connection.unwrap(type), "Connection", "getClient");
+        if (endSession != null) {
+            Object settings = call(call(client, "client.Client", "getContext"), "client.Context", "getConf");
+            try (Connection other = (Connection) call(null, "Driver", "connect", settings)) {
+                endSession.doInConnection(other);
+            } catch (SQLException | RuntimeException failure) {
+                LOGGER.debug("Could not end a session", failure);
+            }
+        }
+        call(client, "client.Client", "close");
+    }
+
+    /** Calls a public method of MariaDB's optional driver. */
+    @SuppressWarnings("NullAway")
+    private static Object call(@Nullable Object target, String type, String name, Object... arguments) {
+        Class<?>[] types = Stream.of(arguments).map(Object::getClass).toArray(Class<?>[]::new);
+        Method method = ClassUtils.getMethod(Pools.load("org.mariadb.jdbc." + type), name, types);
+        return ReflectionUtils.invokeMethod(method, target, arguments);
     }
 
     /**

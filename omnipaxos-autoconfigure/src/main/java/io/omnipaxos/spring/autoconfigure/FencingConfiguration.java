@@ -135,13 +135,14 @@ class FencingConfiguration {
             for (String type : List.of(
                     "com.zaxxer.hikari.HikariConfig",
                     "com.zaxxer.hikari.HikariCredentialsProvider",
-                    "com.zaxxer.hikari.util.Credentials")) {
+                    "com.zaxxer.hikari.util.Credentials",
+                    "org.postgresql.core.BaseConnection",
+                    "org.postgresql.core.QueryExecutor",
+                    "org.mariadb.jdbc.Driver",
+                    "org.mariadb.jdbc.Connection",
+                    "org.mariadb.jdbc.client.Client",
+                    "org.mariadb.jdbc.client.Context")) {
                 hints.reflection().registerTypeIfPresent(classLoader, type, MemberCategory.INVOKE_PUBLIC_METHODS);
-            }
-            for (String type : List.of("BaseConnection", "QueryExecutor")) {
-                hints.reflection()
-                        .registerTypeIfPresent(
-                                classLoader, "org.postgresql.core." + type, MemberCategory.INVOKE_PUBLIC_METHODS);
             }
             for (String manager : List.of(
                     "jpa.JpaTransactionManager",

@@ -6,9 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.spring.FakeLeadership;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 @Tag("long")
 @Tag("gate")
@@ -31,6 +42,59 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
     @Override
     String slowSessions() {
         return "select count(*) from information_schema.processlist where info like 'select benchmark%'";
+    }
+
+    @Override
+    String isolationQuery() {
+        return "select lower(trx_isolation_level) from information_schema.innodb_trx where trx_mysql_thread_id = connection_id()";
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "do 0",
+                "commit",
+                "drop table if exists absent",
+                "analyze table counter",
+                "set sql_log_bin = 1",
+                "select * from mysql.db",
+                "select * from information_schema.columns limit 1",
+                "create temporary table scratch (id int)"
+            })
+    void failedStatementIsNotTakenForARollback(String first) {
+        job("bill", new AtomicBoolean(), () -> {
+            jdbc.execute(first);
+            assertThatExceptionOfType(DuplicateKeyException.class)
+                    .isThrownBy(() -> jdbc.update("insert into counter values (1, 0)"));
+            increment();
+        });
+
+        assertThat(amount()).isOne();
+    }
+
+    /** InnoDB rolls back the transaction that has written less. */
+    @Test
+    void jobThatCatchesADeadlockDoesNotCommit() throws SQLException {
+        outside.execute("create table item (id int primary key)");
+        try (Connection connection = SERVER.connect()) {
+            connection.setAutoCommit(false);
+            JdbcTemplate other = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+            IntStream.range(0, 20).forEach(id -> other.update("insert into item values (?)", id));
+
+            assertThatExceptionOfType(ConcurrencyFailureException.class)
+                    .isThrownBy(() -> job("bill", new AtomicBoolean(), () -> {
+                        increment();
+                        CompletableFuture<Void> winner = elsewhere(() -> other.update("update counter set amount = 5"));
+                        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                                .isThrownBy(() -> jdbc.update("delete from item"));
+                        winner.join();
+                        other.execute("rollback");
+                        increment();
+                    }))
+                    .withMessageContaining("its first part");
+        }
+
+        assertThat(amount()).isZero();
     }
 
     @Test

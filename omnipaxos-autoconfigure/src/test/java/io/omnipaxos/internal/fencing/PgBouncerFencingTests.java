@@ -10,6 +10,7 @@ import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LockLostException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +63,29 @@ class PgBouncerFencingTests {
             next.join();
             assertThatThrownBy(call::join).hasCauseInstanceOf(LockLostException.class);
             assertThat(SERVER.query(SLEEPING)).isEmpty();
+        });
+    }
+
+    @Test
+    void jobTakesItsServerConnectionWithItsFirstStatementAndKeepsItsNameToItself() {
+        JdbcTemplate jdbc = new JdbcTemplate(pool);
+        String show = "show application_name";
+        Runnable isUnnamed =
+                () -> assertThat(jdbc.queryForObject(show, String.class)).doesNotContain("omnipaxos:");
+
+        run(context -> {
+            ServerTransactionContract.job(
+                    context.getBean(Fencing.class),
+                    context.getBean(FakeLeadership.class),
+                    1,
+                    "bill",
+                    new AtomicBoolean(),
+                    () -> {
+                        ServerTransactionContract.setSerializable(jdbc);
+                        FencedTransactionContract.elsewhere(isUnnamed).join();
+                        assertThat(jdbc.queryForObject(show, String.class)).contains("omnipaxos:");
+                    });
+            isUnnamed.run();
         });
     }
 

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.spring.StaleTokenException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.DataAccessException;
 
 @Tag("long")
 @Tag("gate")
@@ -32,6 +37,56 @@ class PostgresFencedTransactionTests extends ServerTransactionContract {
     @Override
     String slowSessions() {
         return "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
+    }
+
+    @Override
+    String isolationQuery() {
+        return "show transaction_isolation";
+    }
+
+    @Test
+    void transactionOfAJobBeginsWithItsFirstStatement() {
+        String open = "select pid from pg_stat_activity where state = 'idle in transaction'";
+
+        job("bill", new AtomicBoolean(), () -> {
+            assertThat(outside.queryForList(open)).isEmpty();
+            increment();
+            assertThat(outside.queryForList(open)).hasSize(1);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select 1 / 0",
+                "create temp table t (id int unique initially deferred); insert into t values (1), (1)"
+            })
+    void nameOfARunEndsWithAFailedStatementOrCommit(String sql) {
+        assertThatExceptionOfType(DataAccessException.class)
+                .isThrownBy(() -> job("bill", new AtomicBoolean(), () -> jdbc.execute(sql)));
+
+        assertThat(outside.queryForList("select application_name from pg_stat_activity", String.class))
+                .noneMatch(name -> name.contains("omnipaxos:"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shop, true, true", "shop, false, false", "Supavisor, true, false"})
+    void nameThatAPoolerMayHaveLeftEndsNoSession(String client, boolean inTransaction, boolean isEnded)
+            throws SQLException {
+        try (Connection named = SERVER.connect();
+                Connection successor =
+                        DriverManager.getConnection(url() + "&assumeMinServerVersion=10&ApplicationName=" + client)) {
+            named.setClientInfo("ApplicationName", "shop omnipaxos:000000000001");
+            named.setAutoCommit(!inTransaction);
+            named.createStatement().execute("select 1");
+            JdbcRows rows = new JdbcRows(successor, SqlDialect.POSTGRESQL, FencingSettings.DEFAULT_TABLE, 10);
+
+            assertThat(SessionNames.endSessions(rows, new FenceRows.Mark(1, 1 << 16)))
+                    .isEqualTo(isEnded);
+        }
+        eventually()
+                .until(() -> SERVER.query("select pid from pg_stat_activity where application_name like 'shop %'")
+                        .isEmpty());
     }
 
     /** An analyzed table of this size is scanned. Both jobs have also verified their marks before either commits. */

@@ -25,6 +25,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.QueryTimeoutException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
@@ -40,6 +41,9 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
 
     /** Counts the sessions that execute it. */
     abstract String slowSessions();
+
+    /** Returns a query for the isolation that is in effect. */
+    abstract String isolationQuery();
 
     @Override
     long waitingRaises() {
@@ -73,6 +77,66 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
                 }));
 
         assertThat(amount()).isOne();
+    }
+
+    @Test
+    void jobSetsItsIsolation() {
+        job("bill", new AtomicBoolean(), this::incrementSerializably);
+
+        assertThat(amount()).isOne();
+    }
+
+    @Test
+    void jobBeginsWithSetTransaction() {
+        job("bill", new AtomicBoolean(), () -> {
+            jdbc.execute("set transaction isolation level serializable");
+            increment();
+            assertSerializable();
+        });
+
+        assertThat(amount()).isOne();
+    }
+
+    @Test
+    void leaderTaskSetsItsIsolation() throws Throwable {
+        context.getBean(Fencing.class)
+                .proceedAsTask(
+                        FencedTaskTests.Fenced.class,
+                        FencedTaskTests.Fenced.class.getDeclaredMethod("run"),
+                        "",
+                        leadership,
+                        tokens.get(),
+                        () -> {
+                            template(Propagation.REQUIRED, Isolation.DEFAULT)
+                                    .executeWithoutResult(status -> incrementSerializably());
+                            return null;
+                        });
+
+        assertThat(amount()).isOne();
+        assertThat(rows()).hasSize(1);
+    }
+
+    private void incrementSerializably() {
+        setSerializable(jdbc);
+        increment();
+        assertSerializable();
+    }
+
+    static void setSerializable(JdbcTemplate jdbc) {
+        jdbc.execute((Connection connection) -> {
+            connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+            return null;
+        });
+    }
+
+    /** The server's view of InnoDB's transactions is refreshed only after 100 ms without a query. */
+    private void assertSerializable() {
+        eventually()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(150))
+                .atMost(Duration.ofSeconds(10))
+                .untilAsserted(() -> assertThat(jdbc.queryForList(isolationQuery(), String.class))
+                        .containsExactly("serializable"));
     }
 
     @Test
@@ -137,9 +201,13 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
 
             work.exclusive("order", () -> afterVerification.set(() -> shareAllRows(other)));
 
+            assertThat(rows()).containsExactly("lock order");
             other.commit();
         }
-        assertThat(rows()).containsExactly("lock order");
+        // MySQL's statement is not cancelled, so it may still delete the row.
+        if (!url().startsWith("jdbc:mysql")) {
+            assertThat(rows()).containsExactly("lock order");
+        }
     }
 
     @Test

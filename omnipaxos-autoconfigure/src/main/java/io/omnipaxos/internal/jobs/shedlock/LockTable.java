@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
+import io.omnipaxos.internal.jdbc.Aborts;
+import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.sql.Connection;
@@ -218,14 +220,18 @@ final class LockTable {
 
     private static PreparedStatement prepare(Connection connection, String statement, String lock) throws SQLException {
         PreparedStatement prepared = connection.prepareStatement(statement + " WHERE name = ?");
-        prepared.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+        prepared.setQueryTimeout(Aborts.timesOutByNumber(connection) ? 0 : QUERY_TIMEOUT_SECONDS);
         prepared.setString(1, lock);
         return prepared;
     }
 
     /** Uses the same kind of connection as ShedLock: one that belongs to no transaction of the application. */
+    @SuppressWarnings("try")
     private static <T> T transaction(DataSource source, Work<T> work) throws SQLException {
-        try (Connection connection = source.getConnection()) {
+        try (Connection connection = source.getConnection();
+                NetworkTimeout bound = Aborts.timesOutByNumber(connection)
+                        ? NetworkTimeout.limit(connection, QUERY_TIMEOUT_SECONDS)
+                        : null) {
             T result = work.on(connection);
             if (!connection.getAutoCommit()) {
                 connection.commit();
