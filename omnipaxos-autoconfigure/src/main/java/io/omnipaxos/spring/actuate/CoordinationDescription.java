@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Names, locks and the session as the endpoint shows them. The locks themselves have a paged list of their own.
  *
- * @param names the first 200, sorted by name
+ * @param names sorted by name
  * @param nameCount the number of all names
  */
 @Description
@@ -52,10 +52,7 @@ public record CoordinationDescription(
         boolean open = status.session() != 0;
         var names = coordinator.leaderships().status();
         return new CoordinationDescription(
-                names.stream()
-                        .limit(NodeDescription.MAX_LISTED)
-                        .map(name -> NameDescription.of(name, urls))
-                        .toList(),
+                names.stream().map(name -> NameDescription.of(name, urls)).toList(),
                 new LocksDescription(status.locksHeld(), status.locksWaiting(), status.clusterLocks()),
                 new SessionDescription(
                         open ? status.session() : null,

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param changes the last changes of leader, the newest last
  * @param events the last events of all kinds, the newest last
  * @param version the version of this library
- * @param jobs the scheduled jobs by name; of more than 200, those with a problem and then the first ones
+ * @param jobs the scheduled jobs by name
  * @param coordination named leaderships and locks
  * @param jobCount the number of all jobs
  */
@@ -59,9 +59,6 @@ public record NodeDescription(
         ClusterDescription cluster,
         @Nullable CoordinationDescription coordination,
         int jobCount) {
-
-    /** The most jobs, and the most names. Both have a paged list of their own. */
-    static final int MAX_LISTED = 200;
 
     /** Takes the components of release 0.4.0. */
     public NodeDescription(
@@ -290,8 +287,6 @@ public record NodeDescription(
                 status.changes().stream().map(ChangeDescription::of).toList(),
                 status.events().stream().map(EventDescription::of).toList(),
                 all.stream()
-                        .sorted(Comparator.comparing(job -> job.problem() == null))
-                        .limit(MAX_LISTED)
                         .sorted(Comparator.comparing(JobStatus::name))
                         .map(JobDescription::of)
                         .toList(),

@@ -16,10 +16,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 class LargeNodeEndpointTests {
 
-    private static final int MORE = NodeDescription.MAX_LISTED + 1;
+    private static final int MORE = 201;
 
     @Test
-    void theDefaultResponseIsBoundedAndKeepsTheJobsWithAProblem() {
+    void theDefaultResponseListsAllJobsAndNames() {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .run(
@@ -38,12 +38,12 @@ class LargeNodeEndpointTests {
             await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
                 NodeDescription node = context.getBean(OmniPaxosEndpoint.class).describe();
                 assertThat(node.jobs())
-                        .hasSize(NodeDescription.MAX_LISTED)
+                        .hasSize(MORE + 1)
                         .last()
                         .extracting(JobDescription::name)
                         .isEqualTo("last");
                 assertThat(node.jobCount()).isEqualTo(MORE + 1);
-                assertThat(node.coordination().names()).hasSize(NodeDescription.MAX_LISTED);
+                assertThat(node.coordination().names()).hasSize(MORE);
                 assertThat(node.coordination().nameCount()).isEqualTo(MORE);
             });
         }
