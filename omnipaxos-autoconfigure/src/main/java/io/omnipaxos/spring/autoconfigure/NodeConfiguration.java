@@ -32,6 +32,7 @@ import io.omnipaxos.spring.transport.HttpTransportSettings;
 import io.omnipaxos.spring.transport.MembersClient;
 import io.omnipaxos.spring.validation.ShutdownBudget;
 import io.omnipaxos.statemachine.StateMachine;
+import java.lang.reflect.Method;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
@@ -128,11 +131,11 @@ class NodeConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             NodeLifespan omniPaxosNodeLifespan,
             NodeDirectory omniPaxosNodeDirectory,
-            BeanFactory beanFactory,
+            ConfigurableListableBeanFactory beanFactory,
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities) {
         // An application's own storage may pass to another process after one ordinary lease.
-        Duration extendedLease = beanFactory.containsBean("omniPaxosStorageFactory")
+        Duration extendedLease = isBuiltIn(omniPaxosStorageFactory, beanFactory)
                 ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
                 : Duration.ZERO;
         Supplier<NodeFactory.Maker> makers = () -> {
@@ -166,6 +169,18 @@ class NodeConfiguration {
                                 true,
                                 sharesPort,
                                 List.of(DeploymentChecks.class, StorageFactory.class, TransportFactory.class)));
+    }
+
+    /** An application's bean can have the same name, or take precedence. */
+    private static boolean isBuiltIn(StorageFactory storage, ConfigurableListableBeanFactory beans) {
+        String name = "omniPaxosStorageFactory";
+        Method method = beans.containsBeanDefinition(name)
+                        && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+                ? definition.getResolvedFactoryMethod()
+                : null;
+        return method != null
+                && method.getDeclaringClass().getPackageName().equals(NodeConfiguration.class.getPackageName())
+                && beans.getSingleton(name) == storage;
     }
 
     private static NodeOptions.@Nullable Peers peers(

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -70,6 +71,13 @@ class ExtendedLeaseTests {
                 ExtendedLeaseTests::assertNoExtension);
     }
 
+    @Test
+    void aCustomStorageMayHaveTheNameOfTheBuiltInOne() {
+        duringARun(
+                application.withBean(Fenced.class).withUserConfiguration(StorageWithTheSameName.class),
+                ExtendedLeaseTests::assertNoExtension);
+    }
+
     private static void duringARun(ApplicationContextRunner application, Consumer<Leadership> check) {
         application.run(context -> {
             Work work = context.getBean(Work.class);
@@ -98,6 +106,14 @@ class ExtendedLeaseTests {
 
     private static Duration remaining(Leadership leadership) {
         return leadership.leaseRemaining().orElse(Duration.ZERO);
+    }
+
+    static class StorageWithTheSameName {
+
+        @Bean
+        StorageFactory omniPaxosStorageFactory() {
+            return MemoryStorage::new;
+        }
     }
 
     @EnableScheduling
