@@ -1,16 +1,16 @@
 package io.omnipaxos.spring.integration;
 
-import io.omnipaxos.internal.concurrent.ClusterWaits;
+import io.omnipaxos.internal.adapters.LockRequests;
 import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ConcurrentModificationException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -31,12 +31,15 @@ import org.springframework.util.Assert;
  * <p>Acquiring throws {@link LockException} if the log is unavailable. {@link Lock#unlock()} throws
  * {@link ConcurrentModificationException} if the lock was lost while the thread held it. A lock that is unlocked inside a
  * transaction stays taken until that completes, as {@link FencedLock} describes.
+ *
+ * <p>The interruptible methods throw if the thread is interrupted before the call, or while it waits for another holder. An interrupt
+ * does not end their first attempt. If that gets the lock, the interrupt takes effect at the unlock, or after one second.
  */
 public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(OmniPaxosLockRegistry.class);
 
-    private static final Executor NEXT_OWNER_CHECK =
+    private static final Executor AFTER_A_SECOND =
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
     /** Stands in for an unlimited wait, which renews its request after this time. */
@@ -48,6 +51,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
     /** Contains held locks only. Each entry is used by its owner's thread alone, until that terminates. */
     private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
 
+    private final Map<Owner, Thread> deferredInterrupts = new ConcurrentHashMap<>();
     private final AtomicBoolean isOwnerCheckScheduled = new AtomicBoolean();
 
     private record Owner(Thread thread, String key) {}
@@ -78,7 +82,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
 
     private void scheduleOwnerCheck() {
         if (isOwnerCheckScheduled.compareAndSet(false, true)) {
-            NEXT_OWNER_CHECK.execute(this::releaseAbandonedLocks);
+            AFTER_A_SECOND.execute(this::releaseAbandonedLocks);
         }
     }
 
@@ -95,6 +99,22 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
                         owner.thread().getName());
                 CompletableFuture<Boolean> unused = hold.lock().release();
             }
+        });
+    }
+
+    /** The message store of an aggregator takes an interruptible lock of its own, and would reject the message. */
+    private void deferInterrupt(Owner owner) {
+        if (Thread.interrupted()) {
+            deferredInterrupts.put(owner, owner.thread());
+            AFTER_A_SECOND.execute(() -> deliverInterrupt(owner));
+        }
+    }
+
+    /** Atomic, so that the timer cannot interrupt what the thread does after its unlock. */
+    private void deliverInterrupt(Owner owner) {
+        deferredInterrupts.computeIfPresent(owner, (same, thread) -> {
+            thread.interrupt();
+            return null;
         });
     }
 
@@ -127,28 +147,33 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
 
         @Override
         public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+            throwIfInterrupted();
+            long start = System.nanoTime();
+            long timeoutNanos = Math.max(0, unit.toNanos(time));
+            try {
+                if (tryLock()) {
+                    deferInterrupt(owner());
+                    return true;
+                }
+            } catch (LockException failure) {
+                // A request that waits can outlast an outage.
+                if (failure.reason() != LockException.Reason.UNAVAILABLE || System.nanoTime() - start >= timeoutNanos) {
+                    throw failure;
+                }
+            }
+            throwIfInterrupted();
+            long leftNanos = timeoutNanos - (System.nanoTime() - start);
+            return leftNanos > 0 && hold(locks.tryLock(key, Duration.ofNanos(leftNanos)));
+        }
+
+        private void throwIfInterrupted() throws InterruptedException {
             if (Thread.interrupted()) {
                 throw new InterruptedException("Interrupted while acquiring lock '" + key + "'");
             }
-            return reenter() || hold(locks.tryLock(key, Duration.ofNanos(unit.toNanos(time))));
         }
 
         private boolean acquireUninterruptibly(Duration timeout) {
-            if (reenter()) {
-                return true;
-            }
-            CompletableFuture<Optional<FencedLock>> request = locks.acquire(key, timeout);
-            if (ClusterWaits.refusesJoin(request) && request.cancel(false)) {
-                throw new LockException(
-                        LockException.Reason.LIMIT, this + " was refused: " + ClusterWaits.REASON, null);
-            }
-            try {
-                return hold(request.join());
-            } catch (CompletionException failure) {
-                throw failure.getCause() instanceof LockException cause
-                        ? new LockException(cause.reason(), String.valueOf(cause.getMessage()), cause)
-                        : failure;
-            }
+            return reenter() || hold(LockRequests.join(locks, key, timeout, Instant.EPOCH));
         }
 
         /** Fails if the lock was lost: acquiring it again would hide that another holder may have had it meanwhile. */
@@ -177,6 +202,9 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
             Hold hold = holds.get(owner());
             if (hold == null) {
                 throw new IllegalMonitorStateException("The current thread does not hold lock '" + key + "'");
+            }
+            if (hold.count() == 1) {
+                deliverInterrupt(owner());
             }
             boolean wasHeld = Suspensions.confirm(hold.lock());
             if (hold.count() > 1) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.shedlock;
 
+import io.omnipaxos.internal.adapters.LockRequests;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -46,26 +47,17 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
     }
 
     /**
-     * Acquires a lock if it is free.
+     * Acquires a lock if it is free. An interrupt is preserved and does not end the request, because other nodes may already have
+     * skipped the job for it.
      *
      * @throws LockException if the log is unavailable
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         Instant requested = Instant.now();
-        try {
-            return locks.tryLock(
-                            KEY_PREFIX + configuration.getName(),
-                            Duration.ZERO,
-                            requested.plus(configuration.getLockAtMostFor()))
-                    .map(lock -> hold(lock, configuration, requested));
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new LockException(
-                    LockException.Reason.UNAVAILABLE,
-                    "Interrupted while acquiring lock '" + configuration.getName() + "'",
-                    interrupted);
-        }
+        Instant until = requested.plus(configuration.getLockAtMostFor());
+        return LockRequests.join(locks, KEY_PREFIX + configuration.getName(), Duration.ZERO, until)
+                .map(lock -> hold(lock, configuration, requested));
     }
 
     private static SimpleLock hold(FencedLock lock, LockConfiguration configuration, Instant requested) {
