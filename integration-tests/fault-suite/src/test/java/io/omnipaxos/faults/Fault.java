@@ -123,6 +123,14 @@ enum Fault {
         }
     },
 
+    /** Updates a recorded release that already uses lock slots to the current version. The next time, it first rolls back. */
+    LOCK_UPDATE(POSTGRESQL, MARIADB, EXTERNAL) {
+        @Override
+        void inject(Run run) throws IOException {
+            RollingUpdate.updateWithSlots(run);
+        }
+    },
+
     FAILED_UPDATE(Target.values()) {
         @Override
         void inject(Run run) throws IOException {

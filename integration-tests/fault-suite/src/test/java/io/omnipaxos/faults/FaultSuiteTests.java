@@ -103,6 +103,14 @@ class FaultSuiteTests {
     }
 
     @Test
+    void releaseWithLockSlotsIsUpdatedOnMariaDb() throws IOException {
+        assumeTrue(new MariaDbServer().isInstalled(), "MariaDB is not installed");
+        String release = "../../omnipaxos-autoconfigure/src/released/0.5.0";
+
+        run(Map.of("target", "mariadb", "seed", "13", "kinds", "lock-update", "release", release, "keys", "true"));
+    }
+
+    @Test
     void releaseWithoutLockSlotsIsUpdatedAndRolledBackBeforeTheSwitch() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         String release = "../../omnipaxos-autoconfigure/src/released/0.4.0";

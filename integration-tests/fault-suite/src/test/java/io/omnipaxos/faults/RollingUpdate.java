@@ -37,9 +37,23 @@ final class RollingUpdate {
         }
         run.cluster().setFeatureLevel(Services.LOCK_SLOTS_LEVEL);
         roll(run, Release.current(), run.cluster().newVersion());
+        awaitLockWork(run);
+    }
+
+    /** Leaves the nodes on the current version, so that later faults strike the updated cluster. */
+    static void updateWithSlots(Run run) throws IOException {
+        if (!run.cluster().nodes().get(0).release().equals(run.firstRelease())) {
+            roll(run, run.firstRelease(), run.cluster().nodes().get(0).previousVersion());
+        }
+        awaitLockWork(run);
+        roll(run, Release.current(), run.cluster().newVersion());
+        awaitLockWork(run);
+    }
+
+    private static void awaitLockWork(Run run) {
         run.awaitHistory("a lock is granted in a slot", history -> run.cluster().hasUsedSlots());
         run.awaitEvent(
-                "a transaction commits after the switch",
+                "a transaction commits under a lock",
                 System.nanoTime(),
                 event -> event.kind() == Kind.COUNT && SparseLocks.KEYS.contains(event.subject()));
     }
@@ -67,7 +81,8 @@ final class RollingUpdate {
                 .read()
                 .of(Kind.FAULT)
                 .map(fault -> Fault.valueOf(fault.subject()))
-                .filter(fault -> fault == Fault.ROLLING_UPDATE || fault == Fault.LOCK_SWITCH)
+                .filter(fault ->
+                        fault == Fault.ROLLING_UPDATE || fault == Fault.LOCK_SWITCH || fault == Fault.LOCK_UPDATE)
                 .count();
     }
 }

@@ -101,6 +101,10 @@ record Settings(
             if (fault.needsCurrentVersion() && release != null) {
                 throw new IllegalArgumentException(fault + " needs the current version. Remove faults.release");
             }
+            if (fault == Fault.LOCK_UPDATE && (release == null || !keys || faults.contains(Fault.LOCK_SWITCH))) {
+                throw new IllegalArgumentException(
+                        fault + " needs faults.release and faults.keys=true, and excludes LOCK_SWITCH");
+            }
             if ((fault == Fault.FAILED_UPDATE || fault == Fault.LOCK_SWITCH) && !keys) {
                 throw new IllegalArgumentException(fault + " needs faults.keys=true");
             }
@@ -157,7 +161,7 @@ record Settings(
 
     private static List<Fault> defaultFaults(Target target, boolean hasRelease, boolean keys, Job.Selection work) {
         return Fault.of(target).stream()
-                .filter(fault -> fault.suits(work))
+                .filter(fault -> fault.suits(work) && fault != Fault.LOCK_UPDATE)
                 .filter(fault -> !(hasRelease && fault.needsCurrentVersion()))
                 .filter(fault -> keys || (fault != Fault.FAILED_UPDATE && fault != Fault.LOCK_SWITCH))
                 .toList();
