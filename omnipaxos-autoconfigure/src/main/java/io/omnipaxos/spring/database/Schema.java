@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ClassPathResource;
 
@@ -20,6 +21,9 @@ import org.springframework.core.io.ClassPathResource;
 final class Schema {
 
     static final String DEFAULT_PREFIX = "omnipaxos_";
+
+    /** Has a property of its own, so the prefix does not apply. */
+    private static final String FENCING_TABLE = "omnipaxos_fence";
 
     private static final int MYSQL_READ_ONLY = 1290;
     private static final int MAX_LISTED = 5;
@@ -150,19 +154,19 @@ final class Schema {
     }
 
     private String action(boolean create) throws SQLException {
+        String script = platform.script().replace("schema-", "schema-all-");
         StringBuilder action = new StringBuilder(
                 create
                         ? "Run"
                         : "If the tables are missing, set omnipaxos.database.initialize-schema=always, or add classpath:"
-                                + platform.script() + " to your migrations. Otherwise run");
+                                + script + " to your migrations. Otherwise run");
         action.append(" these statements as an administrator of the primary database:\n\n");
-        statements(platform.script(), prefix)
-                .forEach(statement -> action.append(statement).append(";\n"));
+        statements(script, prefix).forEach(statement -> action.append(statement).append(";\n"));
         String user = connection.getMetaData().getUserName();
         String grantee = platform == Platform.MYSQL ? "'" + user.replaceFirst("@[^@]*$", "") + "'" : "\"" + user + "\"";
-        for (Table table : Table.REQUIRED) {
-            action.append("GRANT SELECT, INSERT, UPDATE, DELETE ON " + names.of(table) + " TO " + grantee + ";\n");
-        }
+        Stream.concat(Stream.of(Table.values()).map(names::of), Stream.of(FENCING_TABLE))
+                .forEach(table ->
+                        action.append("GRANT SELECT, INSERT, UPDATE, DELETE ON " + table + " TO " + grantee + ";\n"));
         return action.toString();
     }
 
@@ -171,7 +175,8 @@ final class Schema {
             String script = new ClassPathResource(resource, Schema.class.getClassLoader())
                     .getContentAsString(StandardCharsets.UTF_8);
             return Arrays.stream(script.replaceAll("--.*", "").strip().split(";"))
-                    .map(statement -> statement.strip().replace(DEFAULT_PREFIX, tablePrefix))
+                    .map(String::strip)
+                    .map(sql -> sql.contains(FENCING_TABLE) ? sql : sql.replace(DEFAULT_PREFIX, tablePrefix))
                     .toList();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

@@ -34,7 +34,9 @@ abstract class DatabaseServerContract extends DatabaseModeContract {
         runAction(denied);
 
         assertThat(denied.description()).contains(prefix + "session", "denied");
-        assertThat(start(restricted).lockOnce()).isPositive();
+        Instance granted = start(restricted);
+        assertThat(granted.lockOnce()).isPositive();
+        await().until(() -> granted.node().featureLevel() == 4);
     }
 
     @Test

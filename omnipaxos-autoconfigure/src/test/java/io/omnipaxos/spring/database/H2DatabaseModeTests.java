@@ -59,16 +59,17 @@ class H2DatabaseModeTests extends DatabaseModeContract {
     @Test
     void shippedScriptReplacesTheInitialization() {
         DataSource dataSource = new DriverManagerDataSource(url());
+        String script = "io/omnipaxos/spring/database/schema-all-h2.sql";
         assertThat(faultOf("omnipaxos.database.initialize-schema=never").action())
-                .contains(Platform.H2.script(), "CREATE TABLE IF NOT EXISTS " + prefix + "log");
+                .contains(script, "CREATE TABLE IF NOT EXISTS " + prefix + "log")
+                .contains("EXISTS " + prefix + "lock", "EXISTS omnipaxos_fence");
 
-        new ResourceDatabasePopulator(new ClassPathResource(Platform.H2.script())).execute(dataSource);
+        new ResourceDatabasePopulator(new ClassPathResource(script)).execute(dataSource);
+        Instance migrated = start(
+                "omnipaxos.database.initialize-schema=never", "omnipaxos.database.table-prefix=PUBLIC.OMNIPAXOS_");
 
-        assertThat(start(
-                                "omnipaxos.database.initialize-schema=never",
-                                "omnipaxos.database.table-prefix=PUBLIC.OMNIPAXOS_")
-                        .awaitToken())
-                .isPositive();
+        assertThat(migrated.awaitToken()).isPositive();
+        await().until(() -> migrated.node().featureLevel() == 4);
     }
 
     @Test

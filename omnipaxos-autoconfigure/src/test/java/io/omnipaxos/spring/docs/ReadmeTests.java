@@ -129,10 +129,11 @@ class ReadmeTests {
     }
 
     @Test
-    void theMigrationEqualsTheShippedScripts() throws IOException {
-        String scripts = postgresqlScript("database") + postgresqlScript("jdbc");
+    void theMigrationEqualsTheCompleteScript() throws IOException {
+        String script = new ClassPathResource("io/omnipaxos/spring/database/schema-all-postgresql.sql")
+                .getContentAsString(StandardCharsets.UTF_8);
 
-        assertThat(blocks(GETTING_STARTED, "sql").get(0)).isEqualToIgnoringWhitespace(scripts.replaceAll("--.*", ""));
+        assertThat(blocks(GETTING_STARTED, "sql").get(0)).isEqualToIgnoringWhitespace(script.replaceAll("--.*", ""));
     }
 
     @Test
@@ -159,11 +160,6 @@ class ReadmeTests {
 
     private static String threeNodes() throws IOException {
         return blocks(GETTING_STARTED, "yaml").get(1);
-    }
-
-    private static String postgresqlScript(String directory) throws IOException {
-        return new ClassPathResource("io/omnipaxos/spring/" + directory + "/schema-postgresql.sql")
-                .getContentAsString(StandardCharsets.UTF_8);
     }
 
     private static StandardEnvironment environment(String yaml) throws IOException {

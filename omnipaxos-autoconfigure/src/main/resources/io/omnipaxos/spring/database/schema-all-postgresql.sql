@@ -1,0 +1,16 @@
+-- All tables of OmniPaxos for a new installation in database mode, format 1, for PostgreSQL.
+CREATE TABLE IF NOT EXISTS omnipaxos_cluster (cluster_id VARCHAR(63) NOT NULL, format_version INTEGER NOT NULL,
+    application_name VARCHAR(255) NOT NULL, cluster_identity BIGINT NOT NULL, log_start BIGINT NOT NULL,
+    snapshot_position BIGINT NOT NULL, snapshot_id BIGINT NOT NULL, PRIMARY KEY (cluster_id));
+CREATE TABLE IF NOT EXISTS omnipaxos_log (cluster_id VARCHAR(63) NOT NULL, log_position BIGINT NOT NULL,
+    row_checksum BIGINT NOT NULL, content BYTEA NOT NULL, PRIMARY KEY (cluster_id, log_position));
+CREATE TABLE IF NOT EXISTS omnipaxos_session (cluster_id VARCHAR(63) NOT NULL, session_id BIGINT NOT NULL,
+    renewal_counter BIGINT NOT NULL, duration_nanos BIGINT NOT NULL, PRIMARY KEY (cluster_id, session_id));
+CREATE TABLE IF NOT EXISTS omnipaxos_snapshot (cluster_id VARCHAR(63) NOT NULL, snapshot_position BIGINT NOT NULL,
+    snapshot_id BIGINT NOT NULL, part_number INTEGER NOT NULL, content BYTEA NOT NULL,
+    PRIMARY KEY (cluster_id, snapshot_position, snapshot_id, part_number));
+CREATE TABLE IF NOT EXISTS omnipaxos_lock (cluster_id VARCHAR(63) NOT NULL, slot_number INTEGER NOT NULL,
+    claim_id BIGINT NOT NULL, token BIGINT NOT NULL, holder BYTEA NOT NULL, PRIMARY KEY (cluster_id, slot_number));
+CREATE TABLE IF NOT EXISTS omnipaxos_fence (resource_id VARCHAR(64) NOT NULL, scheduled_time BIGINT NOT NULL,
+    cluster_id VARCHAR(63) NOT NULL, resource_kind VARCHAR(16) NOT NULL, resource_name VARCHAR(255) NOT NULL,
+    token BIGINT NOT NULL, incarnation BIGINT NOT NULL, PRIMARY KEY (resource_id, scheduled_time));
