@@ -15,7 +15,6 @@ import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.net.URI;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -286,10 +285,7 @@ public record NodeDescription(
                         .toList(),
                 status.changes().stream().map(ChangeDescription::of).toList(),
                 status.events().stream().map(EventDescription::of).toList(),
-                all.stream()
-                        .sorted(Comparator.comparing(JobStatus::name))
-                        .map(JobDescription::of)
-                        .toList(),
+                all.stream().map(JobDescription::of).toList(),
                 status.features().own().version(),
                 FeatureLevelDescription.of(status.features()),
                 ClusterDescription.of(status.cluster()),
