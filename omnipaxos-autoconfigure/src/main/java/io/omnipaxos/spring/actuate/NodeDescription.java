@@ -15,7 +15,6 @@ import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.net.URI;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param changes the last changes of leader, the newest last
  * @param events the last events of all kinds, the newest last
  * @param version the version of this library
- * @param jobs the scheduled jobs by name; of more than 200, those with a problem and then the first ones
+ * @param jobs the scheduled jobs by name
  * @param coordination named leaderships and locks
  * @param jobCount the number of all jobs
  */
@@ -59,9 +58,6 @@ public record NodeDescription(
         ClusterDescription cluster,
         @Nullable CoordinationDescription coordination,
         int jobCount) {
-
-    /** The most jobs, and the most names. Both have a paged list of their own. */
-    static final int MAX_LISTED = 200;
 
     /** Takes the components of release 0.4.0. */
     public NodeDescription(
@@ -289,12 +285,7 @@ public record NodeDescription(
                         .toList(),
                 status.changes().stream().map(ChangeDescription::of).toList(),
                 status.events().stream().map(EventDescription::of).toList(),
-                all.stream()
-                        .sorted(Comparator.comparing(job -> job.problem() == null))
-                        .limit(MAX_LISTED)
-                        .sorted(Comparator.comparing(JobStatus::name))
-                        .map(JobDescription::of)
-                        .toList(),
+                all.stream().map(JobDescription::of).toList(),
                 status.features().own().version(),
                 FeatureLevelDescription.of(status.features()),
                 ClusterDescription.of(status.cluster()),
