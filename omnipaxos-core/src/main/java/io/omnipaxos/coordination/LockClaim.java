@@ -365,10 +365,11 @@ final class LockClaim implements GrantedLock, SessionBound {
 
     private void changeTo(State next) {
         locks.countHeld((next == State.HELD ? 1 : 0) - (state == State.HELD ? 1 : 0));
-        if (state == State.HELD) {
+        boolean wasHeld = state == State.HELD;
+        state = next;
+        if (wasHeld) {
             locks.tokens.ended(this);
         }
-        state = next;
         locks.slots.withdraw(this);
     }
 

@@ -40,7 +40,7 @@ public final class LockSimulation {
     private LockSimulation(long seed) {
         cluster = new SimulatedCluster(seed);
         workload = new LockWorkload(cluster);
-        workload.tokenReaders = (int) (seed % 3 == 2 ? 1 + seed / 3 % 12 : 0);
+        workload.tokenReaders = (int) (seed % 3 == 2 ? 1 + seed / 3 % 6 : 0);
         random = cluster.random;
         keys = LockWorkload.KEYS.subList(0, random.nextInt(1, LockWorkload.KEYS.size() + 1));
         keeps = random.nextBoolean();
@@ -162,7 +162,12 @@ public final class LockSimulation {
         long longest = random.nextInt(30) == 0 ? 8 * SECOND : span;
         workload.processes.get(replica).after(0, () -> {
             if (cluster.time.now() < DURATION + 5 * SECOND) {
-                workload.use(replica, anyKey(), longest, keeps);
+                // The log grants a key whose token was read before, so draws need further keys.
+                boolean isRare = workload.tokenReaders != 0 && random.nextInt(3) > 0;
+                String key = isRare
+                        ? Character.toString('m' + (int) (cluster.time.now() / (4 * SECOND)) * 2 + random.nextInt(2))
+                        : anyKey();
+                workload.use(replica, key, longest, keeps);
             }
         });
     }

@@ -370,9 +370,17 @@ enum Mutation {
     SLOT_IGNORES_A_SNAPSHOT_DURING_ITS_ATTEMPT("coordination/Coordinator", "locks.slots.tableReplaced();", ""),
     SLOT_TOKEN_PASSES_THE_LOGS_NEXT(
             "coordination/SlotClaim", "&& own.token() <= slots.table().highestSlotToken(own.session())", ""),
-    SLOT_TOKEN_BELOW_THE_LOGS("coordination/SlotLocks", "table().lowestSlotToken(lock.session.id())", "1"),
+    SLOT_TOKEN_BELOW_THE_LOGS("coordination/SlotLocks", "lock, table().lowestSlotToken(lock.session.id())", "lock, 1"),
     SLOT_TOKEN_BELOW_THOSE_BEFORE_A_RESTORE(
-            "service/session/LockTable", "tokens.highest()), session) + 1", "tokens.highest()), 0) + 1"),
+            "service/session/LockTable",
+            "tokens.highest()), session) + 1",
+            "tokens.highest()), 0) + 1",
+            "coordination/SlotLocks",
+            "return lostTokens;",
+            "return 0;",
+            "coordination/SlotLocks",
+            " <= lostTokens",
+            " < 0"),
     SLOT_TOKEN_GAP_MISSING_AFTER_A_SNAPSHOT(
             "service/session/LockTable", "highestToken = in.readLong();", "in.readLong();"),
     SLOT_NOT_AWAITED_BY_THE_LOG("coordination/SlotWait", "if (!slotClear &&", "if (false &&"),
