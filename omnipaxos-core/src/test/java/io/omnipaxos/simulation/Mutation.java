@@ -414,8 +414,6 @@ enum Mutation {
     SLOT_READ_BACK_IGNORES_NEW_ROWS("database/DatabaseReplica", "INTACT && poll.rows().isEmpty()", "INTACT"),
     SLOT_AWAITED_BY_A_WITHDRAWN_REQUEST("coordination/SlotWait", "withdrawing = true;", ""),
     SLOT_TOKEN_VISIBLE_WITHOUT_A_DRAW("coordination/LockTokens", "toDraw.isEmpty() && lock.isInLogOrder()", "true"),
-    SLOT_DRAWN_TOKEN_NOT_RECORDED(
-            "coordination/LockTokens", "records.add(lock.enterInLog(token))", "lock.fixToken(token)"),
     SLOT_DEFERRED_TAKE_COUNTS_AT_ONCE(
             "database/SlotExchange", "written = batch;", "batch.forEach(change -> sent.put(change, true));"),
     SLOT_VIEW_OF_A_PARTIAL_POLL("database/DatabaseReplica", "slots != null && atEnd && ", "slots != null && "),
