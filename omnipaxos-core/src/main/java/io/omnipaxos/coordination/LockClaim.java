@@ -7,7 +7,6 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.node.AppendException;
-import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.service.session.LockTable;
 import io.omnipaxos.service.session.SessionCommand;
 import io.omnipaxos.service.session.SessionCommand.LockAction;
@@ -30,6 +29,9 @@ final class LockClaim implements GrantedLock, SessionBound {
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
+    /** As long as other work waits for a suspended lock. */
+    private static final long DRAW_SECONDS = 45;
+
     final SessionLease session;
     final LockTable.Request request;
 
@@ -43,7 +45,7 @@ final class LockClaim implements GrantedLock, SessionBound {
     private volatile long token;
     private volatile boolean lostWithSession;
 
-    /** Whether {@link #isHeld()} has returned false. */
+    /** Whether {@link #isHeld()} has returned false, or the token could not be drawn. */
     private volatile boolean denied;
 
     private long keepUntilMillis;
@@ -73,6 +75,7 @@ final class LockClaim implements GrantedLock, SessionBound {
     private @Nullable CompletableFuture<Long> fixing;
 
     private volatile boolean tokenWasRead;
+    private boolean drawFailed;
 
     private Locks.@Nullable Call call;
     private @Nullable Future<?> timer;
@@ -442,11 +445,27 @@ final class LockClaim implements GrantedLock, SessionBound {
 
     /** Returns whether a token can still be drawn. If so, the release will follow the draw in the log. */
     boolean continuesDrawing() {
-        if (session.held() == null || (slot != null && !slot.isHeld())) {
+        if (denied || (slot != null && !slot.isHeld())) {
             fixToken(token);
         }
         logged |= visibleToken == 0;
         return visibleToken == 0;
+    }
+
+    /** The token of the grant may be below those of other keys, so the lock ends once the application reads it. */
+    void giveUpDrawing() {
+        if (visibleToken == 0) {
+            drawFailed = true;
+            denyIfUnordered();
+            fixToken(token);
+        }
+    }
+
+    private void denyIfUnordered() {
+        if (drawFailed && tokenWasRead && state == State.HELD) {
+            denied = true;
+            LOG.warn("Lock {} is lost, because the log was not available to issue its token", Locks.quoted(key));
+        }
     }
 
     /** Returns false if the visible token was fixed before. */
@@ -466,6 +485,7 @@ final class LockClaim implements GrantedLock, SessionBound {
         synchronized (locks.monitor) {
             if (!tokenWasRead) {
                 tokenWasRead = true;
+                denyIfUnordered();
                 locks.tokens.read(this);
             }
             return fixing == null ? CompletableFuture.completedFuture(visibleToken) : fixing.copy();
@@ -511,18 +531,9 @@ final class LockClaim implements GrantedLock, SessionBound {
         if (tokenWasRead && visibleToken != 0) {
             return visibleToken;
         }
-        NodeSettings node = session.attachment.node;
-        // A draw ends with the lease, unless the caller itself keeps the log from being applied.
-        long limit = node.appendTimeout().plus(node.leaseDuration()).toNanos();
-        long read = readToken()
-                .completeOnTimeout(token, limit, TimeUnit.NANOSECONDS)
-                .join();
+        readToken().completeOnTimeout(0L, DRAW_SECONDS, TimeUnit.SECONDS).join();
         synchronized (locks.monitor) {
-            if (fixToken(read)) {
-                LOG.warn(
-                        "Lock {} may have a lower token than earlier locks on other keys, because the log did not respond in time",
-                        Locks.quoted(key));
-            }
+            giveUpDrawing();
             return visibleToken;
         }
     }

@@ -21,6 +21,7 @@ final class LockTokens {
     private static final int MAX_NESTED = 64;
 
     private static final int MAX_GROUPS = 1000;
+    private static final int GROUPS_UNTIL_ALL = 20;
     private static final int UNREAD_UNTIL_FORGOTTEN = 10;
     private static final Duration REPEAT_AFTER = Duration.ofMillis(50);
 
@@ -31,6 +32,9 @@ final class LockTokens {
 
     /** The groups of keys whose tokens are read, and how many more of their locks may end unread. */
     private final Map<String, Integer> readGroups = new LinkedHashMap<>();
+
+    /** The groups that were added since a lock last ended unread. Many of them show that the keys have no common prefix. */
+    private long newGroups;
 
     /** The token of each pending draw, or 0. */
     private final Map<LockTable.Request, Long> drawn = new HashMap<>();
@@ -54,7 +58,7 @@ final class LockTokens {
 
     /** Returns whether the token of a key will probably be read, so that a grant by the log is cheaper than a draw. */
     boolean isExpected(String key) {
-        return !readGroups.isEmpty() && readGroups.containsKey(groupOf(key));
+        return newGroups >= GROUPS_UNTIL_ALL || (!readGroups.isEmpty() && readGroups.containsKey(groupOf(key)));
     }
 
     void granted(LockClaim lock) {
@@ -68,6 +72,7 @@ final class LockTokens {
     /** A later token would be above that of the lock's successor. */
     void ended(LockClaim lock) {
         if (lock.fixToken(lock.grantToken()) && !readGroups.isEmpty()) {
+            newGroups = 0;
             readGroups.computeIfPresent(groupOf(lock.key()), (group, left) -> left == 1 ? null : left - 1);
         }
         unread.computeIfPresent(lock.owner, (owner, nested) -> nested.remove(lock) && nested.isEmpty() ? null : nested);
@@ -77,7 +82,7 @@ final class LockTokens {
     void read(LockClaim lock) {
         List<LockClaim> nested = lock.isOpen() ? takeUnread(lock) : List.of(lock);
         for (LockClaim each : nested) {
-            readGroups.put(groupOf(each.key()), UNREAD_UNTIL_FORGOTTEN);
+            newGroups += readGroups.put(groupOf(each.key()), UNREAD_UNTIL_FORGOTTEN) == null ? 1 : 0;
             if (readGroups.size() > MAX_GROUPS) {
                 readGroups.remove(readGroups.keySet().iterator().next());
             }
@@ -162,7 +167,7 @@ final class LockTokens {
                 if (losses == lossesBefore) {
                     draw(List.copyOf(tokens.keySet()));
                 } else {
-                    tokens.keySet().forEach(lock -> lock.fixToken(lock.grantToken()));
+                    tokens.keySet().forEach(LockClaim::giveUpDrawing);
                 }
             });
         };

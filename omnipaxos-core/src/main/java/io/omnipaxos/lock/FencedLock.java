@@ -42,8 +42,9 @@ public interface FencedLock extends AutoCloseable {
     /**
      * Returns the token of this acquisition, which is above those that earlier holders of any key have read.
      *
-     * <p>In database mode with the lock table, the first call may wait for two writes to the log. If the lock is not held until
-     * then, or the log is unavailable, it keeps a token that is only certain to be between those of the other holders of its key.
+     * <p>In database mode with the lock table, the first call may wait for two writes to the log. In an outage it waits for up to 45
+     * seconds, and the lock is then lost. If the lock has ended by then, its token is only certain to lie between those of the
+     * other holders of its key.
      */
     long fencingToken();
 

@@ -112,16 +112,36 @@ class LockTokensTest {
     }
 
     @Test
-    void drawEndsWithTheLeaseAndTheLockResumes() {
+    void drawOutlastsAnOutage() {
         FencedLock held = lock(0, "key");
+        long earlier = read(lock(1, "other"));
         cluster.unavailableUntil = cluster.time.now() + 12 * SECOND;
         CompletableFuture<Long> token = VisibleTokens.read(held);
-        cluster.time.pass(11 * SECOND);
-        assertThat(token).isCompleted();
+        cluster.time.pass(16 * SECOND);
 
-        cluster.time.pass(5 * SECOND);
         assertThat(held.isHeld()).isTrue();
-        assertThat(read(held)).isEqualTo(token.join());
+        assertThat(token.getNow(0L)).isGreaterThan(earlier);
+    }
+
+    @Test
+    void lockWhoseDrawHasFailedEndsOnlyIfItsTokenIsRead() {
+        lock(0, "outer").releaseAfter(Duration.ofSeconds(1));
+        FencedLock inner = lock(0, "inner");
+        cluster.unavailableUntil = cluster.time.now() + 12 * SECOND;
+        cluster.time.pass(16 * SECOND);
+        assertThat(inner.isHeld()).isTrue();
+
+        assertThat(read(lock(1, "outer"))).isGreaterThan(read(inner));
+        assertThat(inner.isHeld()).isFalse();
+    }
+
+    @Test
+    void logGrantsKeysWithoutACommonPrefixIfAllTokensAreRead() {
+        for (char letter = 'g'; letter <= 'z'; letter++) {
+            read(lock(0, "user" + letter));
+        }
+
+        assertThat(VisibleTokens.read(lock(0, "other"))).isCompleted();
     }
 
     @Test

@@ -357,11 +357,9 @@ final class LockWorkload {
         process.after(random.nextLong(span), () -> release(call));
     }
 
-    /** A token that is fixed while its lock is held is in one order with those of all keys. No token passes a successor's. */
+    /** The token of a lock that has not ended is in one order with those of all keys. No token passes a successor's. */
     private void readToken(Call call) {
         CompletableFuture<Long> read = VisibleTokens.read(call.lock);
-        // Another lock of the process may have had it fixed while the lease was suspended.
-        boolean mayBeUndrawn = read.isDone() && !calm;
         read.thenAccept(token -> {
             Key key = key(call.key);
             check(token >= call.token(), "%s reads the lower token %s", call, token);
@@ -374,9 +372,7 @@ final class LockWorkload {
                         token,
                         other);
             }
-            // A failed draw is not repeated after a revocation.
-            boolean mayHaveFailed = !calm && keys.values().stream().anyMatch(any -> !any.forcedTokens.isEmpty());
-            if (!call.isHeld() || ((mayBeUndrawn || mayHaveFailed) && token == call.token() && isInSlot(call))) {
+            if (call.committing || call.lock.leaseState() == LeaseState.ENDED) {
                 return;
             }
             check(
@@ -389,11 +385,6 @@ final class LockWorkload {
             call.visible = token;
             highestVisible = Math.max(highestVisible, token);
         });
-    }
-
-    @SuppressWarnings("deprecation")
-    private static boolean isInSlot(Call call) {
-        return call.process.coordinator.slotOf(call.key, call.token()) != null;
     }
 
     @SuppressWarnings("deprecation")

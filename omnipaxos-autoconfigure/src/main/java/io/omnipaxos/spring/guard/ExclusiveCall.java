@@ -195,7 +195,8 @@ final class ExclusiveCall implements GuardedCall {
                     "{} lost lock '{}' with token {} before it ended. Only fenced writes were protected from then on",
                     method,
                     lock.key(),
-                    GrantedLock.tokenOf(lock));
+                    // Only a lock that has ended tells its token without waiting.
+                    lock.leaseState() == LeaseState.ENDED ? lock.fencingToken() : GrantedLock.tokenOf(lock));
         }
         observed.ended(failure, lost);
         return shared.endOwner();
