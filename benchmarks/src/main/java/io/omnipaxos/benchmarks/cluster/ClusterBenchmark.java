@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Measures how many commands per second three processes commit, alternating with jgroups-raft. Prints the medians of
- * throughput, latency, processor time and allocation for each load.
+ * throughput, latency, processor time and allocation for each load, and the median and range of the ratio
+ * between the throughputs within a repetition.
  *
  * <p>The client runs in the leader's process. With durable storage, a majority syncs each command before it is
  * acknowledged. OmniPaxos uses the application's port, and jgroups-raft uses TCP. {@code -Dstorage=durable,memory},
@@ -44,8 +45,8 @@ public final class ClusterBenchmark {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         System.out.println(
                 "| storage | bytes | outstanding | library | commands/s | median ms | p99 ms | CPU µs/command"
-                        + " | allocated bytes/command | failed | times the other |");
-        System.out.println("|---|---|---|---|---|---|---|---|---|---|---|");
+                        + " | allocated bytes/command | failed | times the other | range |");
+        System.out.println("|---|---|---|---|---|---|---|---|---|---|---|---|");
         for (String storage : STORAGE) {
             List<Measured> measured = new ArrayList<>();
             for (int repetition = 0; repetition < REPETITIONS; repetition++) {
@@ -74,13 +75,9 @@ public final class ClusterBenchmark {
         for (Setup setup : measured.stream().map(Measured::setup).distinct().toList()) {
             for (Library library : LIBRARIES) {
                 Result result = median(measured, library, setup);
-                double others = LIBRARIES.stream()
-                        .filter(other -> other != library)
-                        .mapToDouble(other -> median(measured, other, setup).perSecond())
-                        .max()
-                        .orElse(Double.NaN);
+                double[] ratios = sortedRatios(measured, library, setup);
                 System.out.printf(
-                        "| %s | %d | %d | %s | %.0f | %.2f | %.2f | %.1f | %.0f | %d | %.2f |%n",
+                        "| %s | %d | %d | %s | %.0f | %.2f | %.2f | %.1f | %.0f | %d | %.2f | %.2f to %.2f |%n",
                         setup.storage(),
                         setup.bytes(),
                         setup.outstanding(),
@@ -91,18 +88,42 @@ public final class ClusterBenchmark {
                         result.cpuNanos() / 1e3 / result.commands(),
                         (double) result.allocated() / result.commands(),
                         result.failed(),
-                        result.perSecond() / others);
+                        ratios[ratios.length / 2],
+                        ratios[0],
+                        ratios[ratios.length - 1]);
             }
         }
     }
 
+    /** Returns, for each repetition, the throughput divided by that of the fastest other library. */
+    private static double[] sortedRatios(List<Measured> measured, Library library, Setup setup) {
+        double[] ratios = new double[REPETITIONS];
+        for (int i = 0; i < REPETITIONS; i++) {
+            int repetition = i;
+            double others = LIBRARIES.stream()
+                    .filter(other -> other != library)
+                    .map(other -> results(measured, other, setup).get(repetition))
+                    .mapToDouble(Result::perSecond)
+                    .max()
+                    .orElse(Double.NaN);
+            ratios[i] = results(measured, library, setup).get(i).perSecond() / others;
+        }
+        Arrays.sort(ratios);
+        return ratios;
+    }
+
     private static Result median(List<Measured> measured, Library library, Setup setup) {
-        List<Result> sorted = measured.stream()
-                .filter(each -> each.library() == library && each.setup().equals(setup))
-                .map(Measured::result)
+        List<Result> sorted = results(measured, library, setup).stream()
                 .sorted(Comparator.comparingDouble(Result::perSecond))
                 .toList();
         return sorted.get(sorted.size() / 2);
+    }
+
+    private static List<Result> results(List<Measured> measured, Library library, Setup setup) {
+        return measured.stream()
+                .filter(each -> each.library() == library && each.setup().equals(setup))
+                .map(Measured::result)
+                .toList();
     }
 
     static int[] numbers(String property, String usual) {
