@@ -11,6 +11,9 @@ public final class FrameReader {
 
     private static final int USUAL = 4096;
 
+    /** A buffer up to this size is kept, because small and large batches alternate under load. */
+    private static final int LARGEST_KEPT = 128 << 10;
+
     /** More than two signatures. */
     private static final int MAX_BESIDES_BODY = 256;
 
@@ -62,7 +65,7 @@ public final class FrameReader {
             start = 0;
             end = 0;
             // Large ones often come one after the other.
-            bytes = bytes.length > USUAL && length < bytes.length / 4 ? new byte[USUAL] : bytes;
+            bytes = bytes.length > LARGEST_KEPT && length < bytes.length / 4 ? new byte[USUAL] : bytes;
         }
         return frame;
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,7 @@ public final class MessageCodec {
     }
 
     public byte[] encode(Batch batch) {
-        CborWriter out = writerFor(batch.envelopes())
+        CborWriter out = writerFor(batch.envelopes(), MessageSize::of)
                 .text("cluster", batch.clusterId())
                 .number("from", batch.from())
                 .number("to", batch.to())
@@ -68,13 +69,13 @@ public final class MessageCodec {
 
     /** Only the messages of a batch, where both ends know the rest: a few bytes around each. */
     public byte[] encodeMessages(List<Envelope> envelopes) {
-        return write(writerFor(envelopes), Names.SHORT, envelopes);
+        return write(writerFor(envelopes, MessageSize::packed), Names.SHORT, envelopes);
     }
 
-    private CborWriter writerFor(List<Envelope> envelopes) {
+    private CborWriter writerFor(List<Envelope> envelopes, ToLongFunction<Message> size) {
         long expected = MessageSize.BATCH;
         for (Envelope envelope : envelopes) {
-            expected += MessageSize.of(envelope.message());
+            expected += size.applyAsLong(envelope.message());
         }
         return new CborWriter((int) Math.min(expected, maxBytes)).map();
     }

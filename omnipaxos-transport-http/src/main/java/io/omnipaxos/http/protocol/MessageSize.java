@@ -16,6 +16,7 @@ import io.omnipaxos.message.ReplicationMessage.AcceptSync;
 import io.omnipaxos.message.ReplicationMessage.AppendRefused;
 import io.omnipaxos.message.ReplicationMessage.ForwardedAppend;
 import io.omnipaxos.message.ReplicationMessage.Promise;
+import io.omnipaxos.wire.EntryEncoding;
 import java.util.List;
 
 /**
@@ -81,6 +82,18 @@ public final class MessageSize {
                     + entries(List.of(new StopSign(report.configured(), 0), new StopSign(report.current(), 0)));
         }
         return MESSAGE;
+    }
+
+    /** A closer bound for a message in a frame, where entries have no field names. */
+    static long packed(Message message) {
+        if (!(message instanceof AcceptDecide accept)) {
+            return of(message);
+        }
+        long bytes = MESSAGE;
+        for (LogEntry entry : accept.entries()) {
+            bytes += Integer.BYTES + EntryEncoding.lengthOf(entry);
+        }
+        return bytes;
     }
 
     /** Entries count themselves with what they take at most. */
