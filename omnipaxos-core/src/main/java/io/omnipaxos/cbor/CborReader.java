@@ -120,6 +120,11 @@ public final class CborReader {
     }
 
     private String decoded(byte[] encoded) {
+        String lenient = new String(encoded, StandardCharsets.UTF_8);
+        // Malformed input leaves a replacement character, so only such a text needs the slower, strict decoder.
+        if (lenient.indexOf('\uFFFD') < 0) {
+            return lenient;
+        }
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()

@@ -99,6 +99,12 @@ class CborTest {
         assertThat(read("7fff", CborReader::text)).isEmpty();
     }
 
+    @Test
+    void aReplacementCharacterIsValidButMalformedTextIsRejected() {
+        assertThat(read("63efbfbd", CborReader::text)).isEqualTo("\ufffd");
+        assertThatExceptionOfType(CborException.class).isThrownBy(() -> read("63eda080", CborReader::text));
+    }
+
     /** Cut off, more announced than there is, no such item, the wrong type, too large, no UTF-8, something behind the end. */
     @ParameterizedTest
     @ValueSource(

@@ -64,6 +64,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
 
     private final NodeRuntime runtime;
     private final NodeSettings settings;
+    private final long electionTimeoutNanos;
     private final Host host;
     private final ReplicaView view;
     private final ClusterLeadership leadership;
@@ -113,6 +114,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
             ConfiguredMembership membership) {
         this.runtime = runtime;
         this.settings = runtime.node().settings();
+        this.electionTimeoutNanos = settings.electionTimeout().toNanos();
         this.host = runtime.node().host();
         this.directory = runtime.node().directory();
         this.view = view;
@@ -364,7 +366,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
 
     private void synced(long nanos) {
         diskWatch.written(nanos, host.nanos());
-        if (nanos > settings.electionTimeout().toNanos()) {
+        if (nanos > electionTimeoutNanos) {
             leaderlessWatch.writeWasSlow();
         }
         runtime.observer().synced(Duration.ofNanos(nanos));

@@ -170,7 +170,9 @@ public final class FileStorage implements Storage {
         refuseClosed();
         refuseFailed();
         DurableState next = StorageRules.afterAnyGrant(state, batch);
-        StorageRules.checkCompaction(batch, snapshots.all());
+        if (batch.compactedIndex() != null) {
+            StorageRules.checkCompaction(batch, snapshots.all());
+        }
         if (batch.isEmpty()) {
             return;
         }

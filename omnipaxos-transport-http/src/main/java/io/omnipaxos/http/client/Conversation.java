@@ -124,8 +124,11 @@ final class Conversation {
 
     /** Each has the same time, whatever is on its way before it. */
     private boolean mayFollow() {
-        return open.size() < MOST_OPEN
-                && open.stream().mapToInt(request -> request.sent.bytes()).sum() <= mostBytesOpen;
+        int bytes = 0;
+        for (Request request : open) {
+            bytes += request.sent.bytes();
+        }
+        return open.size() < MOST_OPEN && bytes <= mostBytesOpen;
     }
 
     private Duration timeToWait() throws PeerFailure {
