@@ -52,8 +52,10 @@ final class FencedDatabase {
     /** A timeout costs all work of the application's transaction. */
     private static final int IN_TRANSACTION_SECONDS = 30;
 
+    final SessionNames sessionNames = new SessionNames();
     private final DataSource dataSource;
     private final boolean isLazy;
+    private final boolean isPlain;
     private final boolean routesLate;
     private final OpenTransactions openTransactions = new OpenTransactions();
     private final LockedRows lockedRows = new LockedRows();
@@ -100,6 +102,7 @@ final class FencedDatabase {
         this.dataSource = dataSource;
         DataSource target = Pools.behindLazyProxy(dataSource);
         this.isLazy = target != null;
+        this.isPlain = Pools.isPlain(dataSource);
         this.routesLate = target != null && !Pools.isPlain(target);
     }
 
@@ -128,7 +131,7 @@ final class FencedDatabase {
         BooleanSupplier isConnected = () -> !isLazy || !connection.toString().contains("Lazy Connection proxy");
         return openTransactions.entry(isConnected, () -> {
             String tag = tags.anyName();
-            Aborts.abort(connection, tag == null ? null : other -> SessionTags.endSession(rows(other, settings), tag));
+            Aborts.abort(connection);
             if (tag != null) {
                 try {
                     // Callers that wait for this transaction may have exhausted the pool.
@@ -207,6 +210,9 @@ final class FencedDatabase {
     }
 
     private Fence raise(Grant grant, JdbcRows table) throws SQLException {
+        if (grant.blocksSuccessor) {
+            sessionNames.prepare(table);
+        }
         FenceRows rows = new NonBlockingRows(table, grant, lockedRows);
         boolean isLock = grant.resource.kind() == Resource.Kind.LOCK;
         if (isLock && !grant.databases.contains(this)) {
@@ -214,7 +220,7 @@ final class FencedDatabase {
         }
         SlotFence slot = isLock ? grant.settings.locks().fenceOf(grant.resource.name(), grant.token, dataSource) : null;
         // A successor can end the transactions of a run only by their mark.
-        Mark ofSlot = slot == null || grant.run != null || !verifiesSlots(slot, table)
+        Mark ofSlot = slot == null || !isPlain || grant.run != null || !verifiesSlots(slot, table)
                 ? null
                 : slot.inPlaceOfMark(table, grant);
         if (ofSlot != null) {
@@ -235,7 +241,7 @@ final class FencedDatabase {
                 found -> grant.marks.contains(found) && !grant.hasEnded(),
                 grant.settings.tokensRestart().getAsBoolean(),
                 INCARNATIONS::nextLong);
-        if (slot != null && !grant.marks.contains(mark)) {
+        if (slot != null && !grant.marks.contains(mark) && (isPlain || slot.isReadable(table))) {
             slot.requireNoOtherClaim(table);
         }
         grant.marks.add(mark);
@@ -401,7 +407,7 @@ final class FencedDatabase {
         }
     }
 
-    private static String url(Connection connection) throws SQLException {
+    static String url(Connection connection) throws SQLException {
         return String.valueOf(connection.getMetaData().getURL());
     }
 

@@ -36,7 +36,6 @@ final class FencedTransaction {
     private @Nullable ConnectionHolder holder;
     private @Nullable OwnTransaction own;
     private @Nullable SessionTags tags;
-    private @Nullable SessionNames names;
     private RowAddresses addresses = RowAddresses.NONE;
     private OpenTransactions.@Nullable Entry abortable;
     private boolean isCommitting;
@@ -134,13 +133,9 @@ final class FencedTransaction {
         }
         tag();
         try {
-            JdbcRows rows = rows(fences.get(0).grant());
-            if (!execution.isReadOnly()
-                    && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)
-                    && rows.dialect() == SqlDialect.POSTGRESQL
-                    && TransactionSynchronizationManager.isSynchronizationActive()) {
-                names = names == null ? new SessionNames(rows) : names;
-                names.show(fences.stream().map(Fence::mark).toList());
+            if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
+                List<Mark> marks = fences.stream().map(Fence::mark).toList();
+                database().sessionNames.add(rows(fences.get(0).grant()), marks);
             }
         } catch (SQLException closed) {
             // The next statement reports it.

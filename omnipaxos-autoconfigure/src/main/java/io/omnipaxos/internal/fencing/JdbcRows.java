@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.jdbc.Aborts;
+import io.omnipaxos.internal.jdbc.LockWaits;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -115,16 +116,16 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
     }
 
     @Override
+    @SuppressWarnings("try")
     public boolean replace(Resource resource, Mark expected, Mark mark) throws SQLException {
-        return 0
-                < update(
-                        "UPDATE " + table + " SET token = ?, incarnation = ?" + WHERE_RESOURCE
-                                + " AND token = ? AND incarnation = ?",
-                        mark.token(),
-                        mark.incarnation(),
-                        resource.id(),
-                        expected.token(),
-                        expected.incarnation());
+        String sql = "UPDATE " + table + " SET token = ?, incarnation = ?" + WHERE_RESOURCE
+                + " AND token = ? AND incarnation = ?";
+        try (NetworkTimeout bound = bound();
+                LockWaits waits =
+                        Aborts.timesOutByNumber(connection) ? LockWaits.limit(connection, timeoutSeconds) : null) {
+            String id = resource.id();
+            return 0 < update(sql, mark.token(), mark.incarnation(), id, expected.token(), expected.incarnation());
+        }
     }
 
     @Override

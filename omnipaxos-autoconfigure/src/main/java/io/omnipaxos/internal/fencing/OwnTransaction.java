@@ -106,7 +106,8 @@ final class OwnTransaction {
                     "The transaction of " + run.jobName() + " was rolled back, because its method did not complete");
         }
         Resource job = grant.job(run);
-        if ((watch != null && watch.wasRolledBack(rows)) || (marker != 0 && !rows.deleteTime(job, marker))) {
+        if ((watch != null && watch.wasRolledBack(rows, run.jobName()))
+                || (marker != 0 && !rows.deleteTime(job, marker))) {
             throw new ConcurrencyFailureException("The transaction of " + run.jobName()
                     + " cannot commit, because the database has rolled back its first part, as after a deadlock."
                     + " Do not catch that exception, or use a transaction for each item");

@@ -3,37 +3,37 @@ package io.omnipaxos.internal.fencing;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects that MariaDB or MySQL has rolled a transaction back and continued in another one. It uses no table, because that would begin
  * the transaction before the application has set it up. A savepoint disappears in a rollback, but also in an implicit commit, and the
  * session's counters tell the two apart.
- *
- * @param rollbacks includes those of single statements
- * @param commits the number of statements that commit, explicitly or implicitly
  */
-record RollbackWatch(long rollbacks, long commits) {
+record RollbackWatch(Map<String, Long> counters) {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
 
     private static final int NO_SUCH_SAVEPOINT = 1305;
-    private static final String COUNTERS = """
-            SHOW SESSION STATUS WHERE Variable_name NOT LIKE '%temporary%' AND Variable_name REGEXP '^(Handler_rollback|Com_(\
-            alter|analyze|begin|check|commit|create|drop|flush|grant|lock|optimize|rename|repair|revoke|truncate))'""";
+    private static final String COMMITS =
+            "Com_(alter|analyze|begin|check$|commit|create|drop|flush|grant|lock|optimize|rename|repair|revoke|truncate).*";
+    private static final String COUNTERS = "SHOW SESSION STATUS WHERE Variable_name REGEXP '^(" + COMMITS
+            + "|Com_rollback|Com_set_option|Handler_rollback|Innodb_deadlocks)$'";
 
     static RollbackWatch begin(JdbcRows rows) throws SQLException {
         rows.update("SAVEPOINT omnipaxos_run");
-        return read(rows);
+        Map<String, Long> counters = new HashMap<>();
+        rows.query(COUNTERS, row -> counters.merge(row.getString(1), -row.getLong(2), Long::sum));
+        return new RollbackWatch(counters);
     }
 
-    private static RollbackWatch read(JdbcRows rows) throws SQLException {
-        Map<String, Long> sums = new HashMap<>();
-        rows.query(COUNTERS, row -> sums.merge(row.getString(1).split("_", 2)[0], row.getLong(2), Long::sum));
-        return new RollbackWatch(sums.getOrDefault("Handler", 0L), sums.getOrDefault("Com", 0L));
-    }
-
-    boolean wasRolledBack(JdbcRows rows) throws SQLException {
-        RollbackWatch now = read(rows);
+    /** May be called once, because it turns the counters into their increases. */
+    boolean wasRolledBack(JdbcRows rows, String job) throws SQLException {
+        rows.query(COUNTERS, row -> counters.merge(row.getString(1), row.getLong(2), Long::sum));
+        long rollbacks = counters.getOrDefault("Handler_rollback", 0L);
         try {
-            if (now.rollbacks > rollbacks && now.commits == commits) {
+            if (rollbacks > 0) {
                 rows.update("RELEASE SAVEPOINT omnipaxos_run");
             }
             return false;
@@ -41,7 +41,28 @@ record RollbackWatch(long rollbacks, long commits) {
             if (failure.getErrorCode() != NO_SUCH_SAVEPOINT) {
                 throw failure;
             }
+        }
+        long commits = sum(COMMITS) - sum(".*temporary.*");
+        long temporary = Math.max(0, sum("Com_create_temporary_table") - sum("Com_drop_temporary_table"));
+        // A failed statement counts once, and a deadlock at least twice. Only MariaDB counts the server's deadlocks.
+        boolean isLikely =
+                (rollbacks > 1 && counters.getOrDefault("Innodb_deadlocks", 1L) > 0) || sum("Com_rollback") > 0;
+        // Switching auto-commit on and off also commits.
+        boolean mayHaveCommitted = commits != 0 || sum("Com_set_option") > 1;
+        if (!mayHaveCommitted || (isLikely && commits == Math.min(temporary, sum("Com_drop_table")))) {
             return true;
         }
+        LOGGER.warn(
+                "The job {} has caught an SQL exception, and DDL or a commit hides whether that rolled back its earlier work."
+                        + " Move such statements out of its transaction, and do not catch deadlocks",
+                job);
+        return false;
+    }
+
+    private long sum(String names) {
+        return counters.keySet().stream()
+                .filter(name -> name.matches(names))
+                .mapToLong(counters::get)
+                .sum();
     }
 }

@@ -2,10 +2,14 @@ package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
+import io.omnipaxos.internal.jdbc.Pools;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,92 +18,115 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Shows other connections to PostgreSQL which marks the transaction of a run verifies, so that a successor can end it. The server
- * notices neither a paused client, nor a killed one during a statement. Confined to the transaction's thread.
+ * notices neither a paused client, nor a killed one during a statement. Thread-safe.
  *
  * <p>The marks are appended to {@code application_name} until the transaction ends. The driver sets that name without beginning the
- * transaction, unlike any statement, and PgBouncer keeps it with its client. Safety does not depend on the names.
+ * transaction, unlike any statement. Where another client could inherit it, {@code SET LOCAL} is used instead. Safety does not depend on the names.
  */
-final class SessionNames implements TransactionSynchronization {
+final class SessionNames {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
 
     private static final String PROPERTY = "ApplicationName";
     private static final String SUFFIX = " omnipaxos";
     private static final int MAX_LENGTH = 63;
+    private static final long MAX_AGE_NANOS = 1_000_000_000;
 
     /** Those of the leadership and of the job. */
     private static final int MAX_MARKS = 2;
 
-    private final JdbcRows rows;
-    private final Connection physical;
-    private final String original;
+    private final Map<String, Server> serversByUrl = new ConcurrentHashMap<>();
+    private final AtomicBoolean keepsConnections = new AtomicBoolean(true);
 
-    SessionNames(JdbcRows rows) throws SQLException {
-        this.rows = rows;
-        this.physical = rows.connection().unwrap(Connection.class);
-        this.original = name().replaceFirst(SUFFIX + ":.*", "");
-        TransactionSynchronizationManager.registerSynchronization(this);
-    }
+    private record Server(boolean hasOwnProcess, boolean endsIdleTransactions, long readAtNanos) {}
 
-    void show(List<Mark> marks) throws SQLException {
-        String suffix =
-                marks.stream().limit(MAX_MARKS).map(SessionNames::text).collect(Collectors.joining("", SUFFIX, ""));
-        rename(original.substring(0, Math.min(original.length(), MAX_LENGTH - suffix.length())) + suffix);
-    }
-
-    /** Makes the commit itself restore the name, because a JPA provider may return the connection with it. */
-    @Override
-    public void beforeCommit(boolean readOnly) {
-        String sql = "SELECT set_config('application_name', ?, false), set_config('application_name', ?, true)";
-        try {
-            if (name().contains(SUFFIX + ":")) {
-                rows.query(sql, row -> true, original, name());
-            }
-        } catch (SQLException failure) {
-            // The verification reports it.
+    /** Reads the settings of the server, unless that was just done. Must run outside a transaction. */
+    void prepare(JdbcRows rows) throws SQLException {
+        String url = FencedDatabase.url(rows.connection());
+        Server known = serversByUrl.get(url);
+        long now = System.nanoTime();
+        if (rows.dialect() == SqlDialect.POSTGRESQL && (known == null || now - known.readAtNanos() > MAX_AGE_NANOS)) {
+            String process = Pools.announcedProcess(rows.connection());
+            String sql = "SELECT pg_backend_pid(), current_setting('idle_in_transaction_session_timeout') <> '0'";
+            var found = rows.query(sql, row -> new Server(process.equals(row.getString(1)), row.getBoolean(2), now));
+            serversByUrl.put(url, found.get(0));
         }
     }
 
-    @Override
-    public int getOrder() {
-        return HIGHEST_PRECEDENCE;
-    }
-
-    @Override
-    public void afterCompletion(int status) {
-        try {
-            if (name().contains(SUFFIX + ":")) {
-                rename(original);
-            }
-        } catch (SQLException failure) {
-            LOGGER.debug("Could not restore the name of a session", failure);
+    void add(JdbcRows rows, List<Mark> marks) throws SQLException {
+        Server server = serversByUrl.get(FencedDatabase.url(rows.connection()));
+        if (server == null || server.endsIdleTransactions()) {
+            return;
+        }
+        Connection physical = rows.connection().unwrap(Connection.class);
+        String original = name(physical).replaceFirst(SUFFIX + ":.*", "");
+        String suffix =
+                marks.stream().limit(MAX_MARKS).map(SessionNames::text).collect(Collectors.joining("", SUFFIX, ""));
+        String name = original.substring(0, Math.min(original.length(), MAX_LENGTH - suffix.length())) + suffix;
+        boolean canRestore = keepsConnections.get() && TransactionSynchronizationManager.isSynchronizationActive();
+        if (server.hasOwnProcess() && canRestore && original.equals(name(physical))) {
+            Session session = new Session(rows, physical, original, keepsConnections);
+            TransactionSynchronizationManager.registerSynchronization(session);
+            session.rename(name);
+        } else {
+            rows.update("SET LOCAL application_name = '" + name.replaceAll("[^\\w .:/@-]", "_") + "'");
         }
     }
 
     /** The driver knows it without a query. */
-    private String name() throws SQLException {
+    private static String name(Connection physical) throws SQLException {
         return Objects.toString(physical.getClientInfo(PROPERTY), "");
     }
 
-    @SuppressWarnings("try")
-    private void rename(String name) throws SQLException {
-        try (NetworkTimeout bound = NetworkTimeout.limit(physical, rows.timeoutSeconds())) {
-            physical.setClientInfo(PROPERTY, name);
+    private record Session(JdbcRows rows, Connection physical, String original, AtomicBoolean keepsConnections)
+            implements TransactionSynchronization {
+
+        /** Makes the commit itself restore the name, because a JPA provider may return the connection with it. */
+        @Override
+        public void beforeCommit(boolean readOnly) {
+            String sql = "SELECT set_config('application_name', ?, false), set_config('application_name', ?, true)";
+            try {
+                if (name(physical).contains(SUFFIX + ":")) {
+                    rows.query(sql, row -> true, original, name(physical));
+                }
+            } catch (SQLException failure) {
+                // The verification reports it.
+            }
+        }
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            try {
+                if (status != STATUS_UNKNOWN && rows.connection().isClosed() && !physical.isClosed()) {
+                    keepsConnections.set(false);
+                }
+                if (name(physical).contains(SUFFIX + ":")) {
+                    rename(original);
+                }
+            } catch (SQLException failure) {
+                LOGGER.debug("Could not restore the name of a session", failure);
+            }
+        }
+
+        @SuppressWarnings("try")
+        private void rename(String name) throws SQLException {
+            try (NetworkTimeout bound = NetworkTimeout.limit(physical, rows.timeoutSeconds())) {
+                physical.setClientInfo(PROPERTY, name);
+            }
         }
     }
 
-    /**
-     * Ends the sessions whose transactions verify a mark, and returns whether there were any. A pooler's idle session has the name of
-     * its last client, until the pooler sets that of the next one. Supavisor never does.
-     */
+    /** Ends the sessions whose transactions verify a mark, and returns whether there were any. */
     static boolean endSessions(JdbcRows rows, Mark mark) {
         try {
             return rows.query(
                             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
-                                    + " WHERE datname = current_database() AND application_name LIKE ?"
-                                    + " AND concat(state, ':', query) !~ '^(idle:|active:SET )'"
-                                    + " AND (SELECT reset_val FROM pg_settings WHERE name = 'application_name') !~ '^Supavisor'"
-                                    + " AND current_setting('idle_in_transaction_session_timeout') = '0'",
+                                    + " WHERE datname = current_database() AND application_name LIKE ?",
                             row -> row.getBoolean(1),
                             "%" + SUFFIX + "%" + text(mark) + "%")
                     .contains(true);

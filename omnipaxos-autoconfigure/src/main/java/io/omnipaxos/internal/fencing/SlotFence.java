@@ -70,6 +70,16 @@ public record SlotFence(String key, @Nullable HeldSlot held, String clusterId, S
         return roles.isEmpty();
     }
 
+    /** A router may select a database or role without the table. Reading it would log an error on the server. */
+    boolean isReadable(JdbcRows rows) throws SQLException {
+        String sql = """
+                SELECT has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+                FROM parse_ident(?) id, pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+                WHERE nspname = CAST(id[1] AS name) AND relname = CAST(id[2] AS name)""";
+        return rows.dialect() == SqlDialect.POSTGRESQL
+                && rows.query(sql, row -> row.getBoolean(1), prefix + "lock").contains(true);
+    }
+
     /**
      * Called after a mark was written, on the same connection. Transactions that verify the slot do not see that mark.
      *

@@ -1,14 +1,14 @@
 package io.omnipaxos.internal.jdbc;
 
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import java.lang.reflect.Method;
+import java.net.Socket;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -27,20 +27,18 @@ public final class Aborts {
         return "MySQL".equals(connection.getMetaData().getDatabaseProductName());
     }
 
-    /**
-     * The connection must not return to its pool meanwhile. MySQL's driver leaves a running statement to the caller, and H2 lets it finish.
-     *
-     * @param endSession with MariaDB's driver, identifies and ends the session through another connection
-     */
-    public static void abort(Connection connection, @Nullable ConnectionCallback<?> endSession) {
+    /** The connection must not return to its pool meanwhile. MariaDB and MySQL leave a running statement to the caller, and H2 lets it finish. */
+    public static void abort(Connection connection) {
         Runnable cancel = postgresCancellation(connection);
         // PgBouncer forwards a cancellation only while its client is connected.
         cancel.run();
         try {
-            closeMariaDb(connection, endSession);
+            closeMariaDb(connection);
             connection.abort(Runnable::run);
-        } catch (SQLException | RuntimeException failure) {
+        } catch (SQLException failure) {
             LOGGER.debug("Could not abort a connection", failure);
+        } catch (Exception failure) {
+            LOGGER.warn("Could not abort a connection, so it is rolled back after its running statement", failure);
         }
         // A statement may have begun in between.
         cancel.run();
@@ -52,31 +50,17 @@ public final class Aborts {
         }
     }
 
-    /** The abort of a closed client sends nothing. Closing waits for a running statement, so the session is ended first. */
-    private static void closeMariaDb(Connection connection, @Nullable ConnectionCallback<?> endSession)
-            throws SQLException {
+    /** The abort of a closed client sends nothing. Closing it waits for a running statement unless its socket is closed. */
+    private static void closeMariaDb(Connection connection) throws Exception {
         Class<?> type = Pools.load("org.mariadb.jdbc.Connection");
-        if (type == null || !connection.isWrapperFor(type)) {
-            return;
-        }
-        Object client = call(connection.unwrap(type), "Connection", "getClient");
-        if (endSession != null) {
-            Object settings = call(call(client, "client.Client", "getContext"), "client.Context", "getConf");
-            try (Connection other = (Connection) call(null, "Driver", "connect", settings)) {
-                endSession.doInConnection(other);
-            } catch (SQLException | RuntimeException failure) {
-                LOGGER.debug("Could not end a session", failure);
+        if (type != null && connection.isWrapperFor(type)) {
+            Object outer = type.getMethod("getClient").invoke(connection.unwrap(type));
+            // A client for several hosts reconnects even if it is closed, so it must stay open for the rollback.
+            Object current = Objects.requireNonNullElse(NonPublicMember.MARIADB_CLIENT.read(outer), outer);
+            try (AutoCloseable client = (AutoCloseable) current) {
+                ((Socket) Objects.requireNonNull(NonPublicMember.MARIADB_SOCKET.read(client), "socket")).close();
             }
         }
-        call(client, "client.Client", "close");
-    }
-
-    /** Calls a public method of MariaDB's optional driver. */
-    @SuppressWarnings("NullAway")
-    private static Object call(@Nullable Object target, String type, String name, Object... arguments) {
-        Class<?>[] types = Stream.of(arguments).map(Object::getClass).toArray(Class<?>[]::new);
-        Method method = ClassUtils.getMethod(Pools.load("org.mariadb.jdbc." + type), name, types);
-        return ReflectionUtils.invokeMethod(method, target, arguments);
     }
 
     /**

@@ -3,10 +3,13 @@ package io.omnipaxos.internal.jdbc;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import java.lang.reflect.Method;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -18,6 +21,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Finds the connection pool behind a data source and its proxies. */
 public final class Pools {
@@ -29,9 +33,9 @@ public final class Pools {
     private static final Set<String> PLAIN_POOLS = Set.of(HIKARI, DBCP, "org.apache.tomcat.jdbc.pool.DataSourceProxy");
 
     /** The classes of drivers, and of other pools, that connect to one database. */
-    private static final String PLAIN_TYPES =
+    private static final Pattern PLAIN_TYPES = Pattern.compile(
             "(org.postgresql|org.mariadb|com.mysql|org.h2|com.mchange|oracle.ucp|io.agroal)\\..*"
-                    + "|com.alibaba.druid.pool.DruidDataSource|org.springframework.jdbc.*(Driver|DriverManager|Embedded|SingleConnection)DataSource(Proxy)?";
+                    + "|com.alibaba.druid.pool.DruidDataSource|org.springframework.jdbc.*(Driver|DriverManager|Embedded|SingleConnection)DataSource(Proxy)?");
 
     private static final List<String> SIZES = List.of("maximumPoolSize", "maxActive", "maxTotal", "maxPoolSize");
 
@@ -87,7 +91,21 @@ public final class Pools {
         return dataSource != null
                 && !(dataSource instanceof AbstractRoutingDataSource)
                 && (leadsTo(dataSource, dataSource)
-                        || dataSource.getClass().getName().matches(PLAIN_TYPES));
+                        || PLAIN_TYPES.matcher(dataSource.getClass().getName()).matches()
+                        || Stream.of(dataSource.getClass().getMethods())
+                                .filter(method -> method.getName().equals("getConnection"))
+                                .map(method -> method.getDeclaringClass().getName())
+                                .allMatch(PLAIN_TYPES.asMatchPredicate()));
+    }
+
+    /** Returns what PostgreSQL's driver takes for its server process. A pooler announces an id of its own, to route cancellations. */
+    public static String announcedProcess(Connection connection) throws SQLException {
+        Class<?> type = load("org.postgresql.PGConnection");
+        if (type == null || !connection.isWrapperFor(type)) {
+            return "";
+        }
+        Method getter = ClassUtils.getMethod(type, "getBackendPID");
+        return String.valueOf(ReflectionUtils.invokeMethod(getter, connection.unwrap(type)));
     }
 
     /** Returns whether no known proxy can change the connections on their way from the pool. */

@@ -47,6 +47,10 @@ public enum NonPublicMember {
     /** The container keeps its closed consumers, and has no public method that makes it create new ones. */
     JMS_CONSUMERS("consumers", "org.springframework.jms.listener.SimpleMessageListenerContainer"),
 
+    MARIADB_CLIENT("currentClient", "org.mariadb.jdbc.client.impl.MultiPrimaryClient"),
+
+    MARIADB_SOCKET("socket", "org.mariadb.jdbc.client.impl.StandardClient"),
+
     RABBIT_ADVICE_CHAIN(
             "getAdviceChain()", "org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer"),
 

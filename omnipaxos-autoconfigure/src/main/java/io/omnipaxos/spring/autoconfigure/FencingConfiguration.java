@@ -138,10 +138,8 @@ class FencingConfiguration {
                     "com.zaxxer.hikari.util.Credentials",
                     "org.postgresql.core.BaseConnection",
                     "org.postgresql.core.QueryExecutor",
-                    "org.mariadb.jdbc.Driver",
-                    "org.mariadb.jdbc.Connection",
-                    "org.mariadb.jdbc.client.Client",
-                    "org.mariadb.jdbc.client.Context")) {
+                    "org.postgresql.PGConnection",
+                    "org.mariadb.jdbc.Connection")) {
                 hints.reflection().registerTypeIfPresent(classLoader, type, MemberCategory.INVOKE_PUBLIC_METHODS);
             }
             for (String manager : List.of(

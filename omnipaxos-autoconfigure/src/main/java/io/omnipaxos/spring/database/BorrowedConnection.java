@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.database;
 
+import io.omnipaxos.internal.jdbc.LockWaits;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -35,7 +36,7 @@ final class BorrowedConnection {
     private final boolean combinesStatements;
     private final Platform platform;
     private final String driverName;
-    private final @Nullable String restoreLockWaits;
+    private final @Nullable LockWaits lockWaits;
     private volatile @Nullable Statement running;
     private volatile boolean hasWritten;
     private volatile boolean plansOutdated;
@@ -69,7 +70,7 @@ final class BorrowedConnection {
         DatabaseMetaData metaData = connection.getMetaData();
         this.platform = Platform.of(metaData.getDatabaseProductName());
         this.driverName = String.valueOf(metaData.getDriverName());
-        this.restoreLockWaits = platform.cancelsByNumber() ? LockWaits.limit(connection, timeout) : null;
+        this.lockWaits = platform.cancelsByNumber() ? LockWaits.limit(connection, timeout.toSeconds()) : null;
     }
 
     /** Takes over a connection, and closes it if it cannot be prepared. */
@@ -180,8 +181,8 @@ final class BorrowedConnection {
     /** Waits for a running statement. */
     synchronized void giveBack() {
         try (connection) {
-            if (restoreLockWaits != null) {
-                Queries.execute(connection, restoreLockWaits);
+            if (lockWaits != null) {
+                lockWaits.close();
             }
             if (readsUncommitted) {
                 connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);

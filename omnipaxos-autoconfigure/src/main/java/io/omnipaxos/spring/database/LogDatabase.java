@@ -95,7 +95,7 @@ public final class LogDatabase {
             schema.verifyBinaryValues();
             Map<Table, String> keys = Keys.verify(connection, names);
             String noLockTable = schema.prepareLockTable(create);
-            boolean fencesInSlots = platform == Platform.POSTGRESQL && Pools.isPlain(dataSource);
+            boolean fencesInSlots = platform == Platform.POSTGRESQL && Pools.isUnmodified(dataSource);
             if (noLockTable != null) {
                 LOG.info("{}", noLockTable);
             }

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.database;
 
+import io.omnipaxos.internal.jdbc.LockWaits;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;

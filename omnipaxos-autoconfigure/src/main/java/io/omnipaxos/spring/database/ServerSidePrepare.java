@@ -5,7 +5,6 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -17,7 +16,6 @@ import org.springframework.util.ReflectionUtils;
 final class ServerSidePrepare {
 
     private static final String STATEMENT_TYPE = "org.postgresql.PGStatement";
-    private static final String CONNECTION_TYPE = "org.postgresql.PGConnection";
 
     private final @Nullable Method setPrepareThreshold;
     private final boolean keepsPlans;
@@ -34,20 +32,10 @@ final class ServerSidePrepare {
                 return new ServerSidePrepare(null, false);
             }
         }
-        return hasOwnServerProcess(connection)
+        return Queries.tryFirstColumn(connection, "SELECT pg_backend_pid()")
+                        .contains(Pools.announcedProcess(connection))
                 ? new ServerSidePrepare(null, true)
                 : new ServerSidePrepare(ClassUtils.getMethod(type, "setPrepareThreshold", int.class), false);
-    }
-
-    /** A proxy that shares server processes among its clients has to announce a process id of its own, to route cancellations. */
-    private static boolean hasOwnServerProcess(Connection connection) throws SQLException {
-        Class<?> type = Pools.load(CONNECTION_TYPE);
-        if (type == null || !connection.isWrapperFor(type)) {
-            return false;
-        }
-        Object announced =
-                ReflectionUtils.invokeMethod(ClassUtils.getMethod(type, "getBackendPID"), connection.unwrap(type));
-        return Queries.tryFirstColumn(connection, "SELECT pg_backend_pid()").equals(List.of(String.valueOf(announced)));
     }
 
     boolean keepsPlans() {

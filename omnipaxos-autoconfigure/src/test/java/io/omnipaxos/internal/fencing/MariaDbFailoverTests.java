@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.Relay;
+import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LockLostException;
 import java.sql.Connection;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,24 +43,30 @@ class MariaDbFailoverTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"mariadb", "mysql"})
+    @ValueSource(strings = {"mariadb", "mariadb:sequential", "mysql"})
     void abortKillsNothingOnTheNextServer(String driver) {
         DataSource database = new DriverManagerDataSource(url(driver));
-        String sleep = "select sleep(600) as " + driver;
+        String sleep = "select sleep(600) as `" + driver + "`";
         Applications.on(database, new FakeLeadership().lead(1))
                 .withPropertyValues("omnipaxos.fencing.initialize-schema=always")
                 .withBean(FakeLocks.class)
                 .withBean(Work.class)
                 .run(context -> {
                     CompletableFuture<Void> call = FencedTransactionContract.elsewhere(() -> context.getBean(Work.class)
-                            .exclusive(driver, () -> new JdbcTemplate(database).execute(sleep)));
+                            .exclusive(driver, () -> {
+                                JdbcTemplate jdbc = new JdbcTemplate(database);
+                                jdbc.execute("select * from " + FencingSettings.DEFAULT_TABLE);
+                                jdbc.execute(sleep);
+                            }));
                     ServerTransactionContract.eventually()
                             .until(() -> FORMER.query("select info from information_schema.processlist")
                                     .contains(sleep));
+                    address.abandonConnections();
                     address.retarget(NEXT.port());
 
                     context.getBean(FakeLocks.class).releaseByForce(driver);
 
+                    ServerTransactionContract.eventually().until(call::isDone);
                     assertThatThrownBy(call::join).hasCauseInstanceOf(LockLostException.class);
                     assertThat(kills()).isEqualTo(earlierKills);
                 });
@@ -79,6 +87,24 @@ class MariaDbFailoverTests {
         }
 
         assertThat(kills()).isEqualTo(earlierKills);
+    }
+
+    @Test
+    void serverEndsTheReplacementOfALockedMark() throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url("mysql"));
+                Connection blocker = FORMER.connect()) {
+            JdbcRows rows = new JdbcRows(connection, SqlDialect.MYSQL, "marks", 1);
+            Resource resource = Resource.of("shop", Resource.Kind.LOCK, "order");
+            rows.create();
+            rows.insert(resource, new Mark(1, 1));
+            blocker.setAutoCommit(false);
+            blocker.createStatement().execute("select * from marks for update");
+
+            assertThatThrownBy(() -> rows.replace(resource, new Mark(1, 1), new Mark(2, 2)))
+                    .hasMessageContaining("Lock wait timeout");
+            assertThat(rows.query("select @@innodb_lock_wait_timeout", row -> row.getInt(1)))
+                    .containsExactly(50);
+        }
     }
 
     private String url(String driver) {

@@ -2,20 +2,25 @@ package io.omnipaxos.internal.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.spring.FakeLeadership;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -54,6 +59,8 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
             strings = {
                 "do 0",
                 "commit",
+                "set autocommit = 1; set autocommit = 0",
+                "create temporary table gone (id int); drop table gone",
                 "drop table if exists absent",
                 "analyze table counter",
                 "set sql_log_bin = 1",
@@ -63,7 +70,7 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
             })
     void failedStatementIsNotTakenForARollback(String first) {
         job("bill", new AtomicBoolean(), () -> {
-            jdbc.execute(first);
+            List.of(first.split(";")).forEach(jdbc::execute);
             assertThatExceptionOfType(DuplicateKeyException.class)
                     .isThrownBy(() -> jdbc.update("insert into counter values (1, 0)"));
             increment();
@@ -72,29 +79,64 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         assertThat(amount()).isOne();
     }
 
-    /** InnoDB rolls back the transaction that has written less. */
+    @ParameterizedTest
+    @ValueSource(strings = {"do 0", "checksum table counter", "set @a = 1; set @b = 2"})
+    void jobThatCatchesADeadlockDoesNotCommit(String first) {
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> catchDeadlock(first, "do 0"))
+                .withMessageContaining("its first part");
+
+        assertThat(amount()).isZero();
+    }
+
     @Test
-    void jobThatCatchesADeadlockDoesNotCommit() throws SQLException {
-        outside.execute("create table item (id int primary key)");
+    void droppedTemporaryTableIsRefusedOnlyAfterADeadlock() {
+        assumeTrue(url().startsWith("jdbc:mariadb"), "MySQL does not count temporary tables separately");
+        String create = "create temporary table gone (id int)";
+
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> catchDeadlock(create, "drop table gone"))
+                .withMessageContaining("its first part");
+        job("bill", new AtomicBoolean(), () -> {
+            jdbc.execute(create);
+            for (int i = 0; i < 3; i++) {
+                assertThatExceptionOfType(DuplicateKeyException.class)
+                        .isThrownBy(() -> jdbc.update("insert into counter values (1, 0)"));
+            }
+            jdbc.execute("drop table gone");
+            increment();
+        });
+
+        assertThat(amount()).isOne();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void deadlockThatACommitHidesIsLogged(CapturedOutput output) throws SQLException {
+        catchDeadlock("drop table if exists absent", "do 0");
+
+        assertThat(output).contains("The job bill has caught");
+    }
+
+    /** InnoDB rolls back the transaction that has written less. */
+    private void catchDeadlock(String before, String after) throws SQLException {
+        outside.execute("create table if not exists item (id int primary key)");
         try (Connection connection = SERVER.connect()) {
             connection.setAutoCommit(false);
             JdbcTemplate other = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
             IntStream.range(0, 20).forEach(id -> other.update("insert into item values (?)", id));
-
-            assertThatExceptionOfType(ConcurrencyFailureException.class)
-                    .isThrownBy(() -> job("bill", new AtomicBoolean(), () -> {
-                        increment();
-                        CompletableFuture<Void> winner = elsewhere(() -> other.update("update counter set amount = 5"));
-                        assertThatExceptionOfType(ConcurrencyFailureException.class)
-                                .isThrownBy(() -> jdbc.update("delete from item"));
-                        winner.join();
-                        other.execute("rollback");
-                        increment();
-                    }))
-                    .withMessageContaining("its first part");
+            job("bill", new AtomicBoolean(), () -> {
+                List.of(before.split(";")).forEach(jdbc::execute);
+                increment();
+                CompletableFuture<Void> winner = elsewhere(() -> other.update("update counter set amount = 5"));
+                assertThatExceptionOfType(ConcurrencyFailureException.class)
+                        .isThrownBy(() -> jdbc.update("delete from item"));
+                winner.join();
+                other.execute("rollback");
+                jdbc.execute(after);
+                increment();
+            });
         }
-
-        assertThat(amount()).isZero();
     }
 
     @Test

@@ -67,7 +67,7 @@ class PgBouncerFencingTests {
     }
 
     @Test
-    void jobTakesItsServerConnectionWithItsFirstStatementAndKeepsItsNameToItself() {
+    void nameOfAJobIsLocalToItsTransaction() {
         JdbcTemplate jdbc = new JdbcTemplate(pool);
         String show = "show application_name";
         Runnable isUnnamed =
@@ -81,9 +81,11 @@ class PgBouncerFencingTests {
                     "bill",
                     new AtomicBoolean(),
                     () -> {
-                        ServerTransactionContract.setSerializable(jdbc);
-                        FencedTransactionContract.elsewhere(isUnnamed).join();
+                        jdbc.execute("set transaction isolation level serializable");
                         assertThat(jdbc.queryForObject(show, String.class)).contains("omnipaxos:");
+                        jdbc.execute("rollback");
+                        FencedTransactionContract.elsewhere(isUnnamed).join();
+                        isUnnamed.run();
                     });
             isUnnamed.run();
         });

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.spring.StaleTokenException;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,6 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 
 @Tag("long")
 @Tag("gate")
@@ -69,24 +74,49 @@ class PostgresFencedTransactionTests extends ServerTransactionContract {
                 .noneMatch(name -> name.contains("omnipaxos:"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"shop, true, true", "shop, false, false", "Supavisor, true, false"})
-    void nameThatAPoolerMayHaveLeftEndsNoSession(String client, boolean inTransaction, boolean isEnded)
-            throws SQLException {
-        try (Connection named = SERVER.connect();
-                Connection successor =
-                        DriverManager.getConnection(url() + "&assumeMinServerVersion=10&ApplicationName=" + client)) {
-            named.setClientInfo("ApplicationName", "shop omnipaxos:000000000001");
-            named.setAutoCommit(!inTransaction);
-            named.createStatement().execute("select 1");
-            JdbcRows rows = new JdbcRows(successor, SqlDialect.POSTGRESQL, FencingSettings.DEFAULT_TABLE, 10);
+    @Test
+    void sessionWithAnIdleTimeoutIsNotNamed() {
+        runJobs(
+                new JdbcTransactionManager(
+                        new DriverManagerDataSource(url() + "&options=-c%20idle_in_transaction_session_timeout=60000")),
+                List.of(own -> assertThat(name(own)).doesNotContain("omnipaxos:")));
+    }
 
-            assertThat(SessionNames.endSessions(rows, new FenceRows.Mark(1, 1 << 16)))
-                    .isEqualTo(isEnded);
-        }
-        eventually()
-                .until(() -> SERVER.query("select pid from pg_stat_activity where application_name like 'shop %'")
-                        .isEmpty());
+    @Test
+    @SuppressWarnings("serial")
+    void managerThatReturnsItsConnectionEarlyGetsLocalNames() {
+        JdbcTransactionManager manager = new JdbcTransactionManager(pool) {
+            @Override
+            protected void doCommit(DefaultTransactionStatus status) {
+                super.doCommit(status);
+                JdbcUtils.closeConnection(DataSourceUtils.getConnection(pool));
+            }
+        };
+
+        runJobs(manager, List.of(ServerTransactionContract::setSerializable, own -> {
+            assertThat(name(own)).contains("omnipaxos:");
+            own.execute("rollback");
+            assertThat(name(own)).doesNotContain("omnipaxos:");
+        }));
+    }
+
+    private void runJobs(JdbcTransactionManager manager, List<Consumer<JdbcTemplate>> jobs) {
+        JdbcTemplate own = new JdbcTemplate(manager.getDataSource());
+        Applications.withoutManager(leadership)
+                .withBean(JdbcTransactionManager.class, () -> manager)
+                .withBean(FakeLocks.class)
+                .withBean(Work.class)
+                .run(other -> jobs.forEach(body -> job(
+                        other.getBean(Fencing.class),
+                        leadership,
+                        tokens.get(),
+                        "job" + jobs.indexOf(body),
+                        new AtomicBoolean(),
+                        () -> body.accept(own))));
+    }
+
+    private static String name(JdbcTemplate session) {
+        return session.queryForObject("show application_name", String.class);
     }
 
     /** An analyzed table of this size is scanned. Both jobs have also verified their marks before either commits. */

@@ -26,6 +26,7 @@ class PoolsTests {
                         new BasicDataSource(),
                         new org.apache.tomcat.jdbc.pool.DataSource(),
                         new PGSimpleDataSource(),
+                        new PGSimpleDataSource() {},
                         new DriverManagerDataSource()))
                 .allMatch(Pools::isPlain)
                 .allMatch(source -> Pools.isPlain(over(new LazyConnectionDataSourceProxy(), source)));
@@ -42,6 +43,12 @@ class PoolsTests {
 
         assertThat(List.of(
                         overriding,
+                        new PGSimpleDataSource() {
+                            @Override
+                            public Connection getConnection(String user, String password) {
+                                return mock(Connection.class);
+                            }
+                        },
                         mock(AbstractDataSource.class),
                         new IsolationLevelDataSourceRouter(),
                         new UserCredentialsDataSourceAdapter(),

@@ -41,6 +41,10 @@ final class LockingReplicas implements AutoCloseable {
     }
 
     Replica start(String... properties) {
+        return start(new HikariDataSource(), properties);
+    }
+
+    Replica start(HikariDataSource pool, String... properties) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         TestPropertyValues.of(
                         "omnipaxos.mode=database",
@@ -52,7 +56,6 @@ final class LockingReplicas implements AutoCloseable {
                 .and(properties)
                 .applyTo(context);
         context.registerBean(HikariDataSource.class, () -> {
-            HikariDataSource pool = new HikariDataSource();
             pool.setJdbcUrl(context.getEnvironment().getProperty("url"));
             pool.setMaximumPoolSize(4);
             pool.setMinimumIdle(1);

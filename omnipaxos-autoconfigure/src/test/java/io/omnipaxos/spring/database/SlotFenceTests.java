@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.leadership.WorkContext;
@@ -14,6 +15,7 @@ import io.omnipaxos.spring.StaleTokenException;
 import io.omnipaxos.spring.database.LockingReplicas.Replica;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -42,12 +44,15 @@ class SlotFenceTests {
     @RegisterExtension
     static final PostgresServer SERVER = new PostgresServer();
 
+    private static final ThreadLocal<String> TENANT_URL = new ThreadLocal<>();
+
     private final LockingReplicas replicas = new LockingReplicas(SERVER.url(SERVER.administrator()));
     private final Replica replica = replicas.start();
     private final String slot = replicas.prefix + "lock WHERE slot_number = " + Slot.of("Aa");
 
     @AfterEach
     void stop() {
+        TENANT_URL.remove();
         replicas.close();
     }
 
@@ -174,8 +179,36 @@ class SlotFenceTests {
                         .isOne());
     }
 
+    private Replica startWithRouter() {
+        return replicas.start(new HikariDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return TENANT_URL.get() == null ? super.getConnection() : DriverManager.getConnection(TENANT_URL.get());
+            }
+        });
+    }
+
     @Test
-    void holderOfAMarkWaitsWhileTheSlotHasItsKey() throws SQLException {
+    void routerUsesMarksAlsoWhereTheLockTableIsMissingOrForbidden() {
+        String tenant = replicas.prefix + "tenant";
+        addTenant("GRANT ALL ON %1$sfence TO %1$stenant; ALTER ROLE %1$stenant LOGIN");
+        replicas.outside.execute("CREATE DATABASE " + tenant);
+        String main = SERVER.url(SERVER.administrator());
+        Replica routing = startWithRouter();
+
+        for (String url : List.of(main, SERVER.url(tenant), main.replaceFirst("/\\w+\\?", "/" + tenant + "?"))) {
+            TENANT_URL.set(url);
+            routing.fenced(
+                    "Aa",
+                    () -> assertThat(routing.jdbc().queryForList("TABLE " + replicas.prefix + "fence"))
+                            .hasSize(1));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void holderOfAMarkWaitsWhileTheSlotHasItsKey(boolean mayRoute) throws SQLException {
+        Replica replica = mayRoute ? startWithRouter() : this.replica;
         replica.fenced("first", () -> {});
         FencedLock other = replica.lock("BB");
         CompletableFuture<Void> call;

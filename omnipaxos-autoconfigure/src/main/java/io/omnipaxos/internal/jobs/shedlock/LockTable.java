@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
 import io.omnipaxos.internal.jdbc.Aborts;
+import io.omnipaxos.internal.jdbc.LockWaits;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
@@ -230,7 +231,10 @@ final class LockTable {
     private static <T> T transaction(DataSource source, Work<T> work) throws SQLException {
         try (Connection connection = source.getConnection();
                 NetworkTimeout bound = Aborts.timesOutByNumber(connection)
-                        ? NetworkTimeout.limit(connection, QUERY_TIMEOUT_SECONDS)
+                        ? NetworkTimeout.limit(connection, QUERY_TIMEOUT_SECONDS + 2)
+                        : null;
+                LockWaits waits = Aborts.timesOutByNumber(connection)
+                        ? LockWaits.limit(connection, QUERY_TIMEOUT_SECONDS)
                         : null) {
             T result = work.on(connection);
             if (!connection.getAutoCommit()) {

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
@@ -9,6 +10,7 @@ import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.Schedule;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -218,6 +220,19 @@ class LockTableTests {
         @Override
         String url() {
             return SERVER.url(SERVER.administrator());
+        }
+
+        @Test
+        void theServerEndsALockWaitOfMySqlsDriver() throws SQLException {
+            createTable("TIMESTAMP(3)", "locked_at");
+            LockTable locks = LockTable.find(
+                    new JdbcTemplateLockProvider(configuration().build()),
+                    List.of(new DriverManagerDataSource(url().replace("mariadb", "mysql"))));
+            try (Connection blocker = source().getConnection()) {
+                blocker.createStatement().execute("LOCK TABLES " + table + " WRITE");
+
+                assertThatThrownBy(() -> locks.stamp("any")).hasMessageContaining("Lock wait timeout");
+            }
         }
     }
 }
