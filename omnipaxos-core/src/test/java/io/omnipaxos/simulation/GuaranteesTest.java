@@ -77,6 +77,10 @@ class GuaranteesTest {
                     Mutation.SESSION_EXPIRED_EARLY,
                     Mutation.SESSION_LOCK_HELD_WITHOUT_A_LEASE),
             simulated(
+                    "The token of a lock is above",
+                    "A token that a holder reads is unique, and above all that were read before its request.",
+                    Mutation.SLOT_TOKEN_VISIBLE_WITHOUT_A_DRAW),
+            simulated(
                     "A command made under a name",
                     "An applied write has all its tokens in the model, and a holder's write is never rejected.",
                     Mutation.SESSION_ONLY_THE_INNERMOST_TOKEN_FENCES,

@@ -271,7 +271,7 @@ enum Mutation {
     SESSION_CLOSED_WITHOUT_THE_LEADERS_TOKEN(
             "internal/embedded/PeerSessions", "expiry.close(session, timers.token())", "expiry.close(session, 0)"),
     SESSION_DRIFT_IGNORED("internal/embedded/PeerSessions", "settings.maxClockDrift()", "0"),
-    SESSION_LOST_LOCK_RESUMED("coordination/LockClaim", "denied = true;", ""),
+    SESSION_LOST_LOCK_RESUMED("coordination/LockClaim", "(!held) {\n            denied = true;", "(!held) {"),
     SESSION_LOCK_HELD_WITHOUT_A_LEASE(
             "coordination/LockClaim", "boolean leased = session.held() != null;", "boolean leased = true;"),
     SESSION_CLOSED_WITH_HELD_LOCKS("coordination/Coordinator", "locks.held() == 0 && ", ""),
