@@ -19,7 +19,7 @@ final class SlotWait {
 
     private boolean wasBlocked;
 
-    /** The request's token, if the log has granted later ones while the slot had a holder. */
+    /** The request's token, if the slot's holder may have got higher ones for other keys meanwhile. */
     private long overtakenToken;
 
     /** The claim that was last seen to hold the slot, or 0, and since when. */
@@ -53,9 +53,7 @@ final class SlotWait {
     void slotIsClear(SlotLocks.Pending pending) {
         long token = lock.loggedToken();
         if (!withdrawing && (token != 0 || locks.table().isWaiting(lock.key(), lock.request))) {
-            boolean isLatest = locks.table().lowestSlotToken(0) == token + 1
-                    && pending.keys().stream().allMatch(lock.key()::equals);
-            overtakenToken = (wasBlocked && !isLatest) || pending.closesSessions() ? token : 0;
+            overtakenToken = wasBlocked || pending.closesSessions() ? token : 0;
             slotClear = true;
             locks.slots.withdraw(lock);
             lock.reconcile();

@@ -101,12 +101,43 @@ class LockTokensTest {
 
     @Test
     void waiterFollowsTheInnerTokenThatAFormerHolderReadsLate() {
+        read(lock(1, "unrelated"));
         lock(0, "outer");
         CompletableFuture<Optional<FencedLock>> waiter = replicas.request(1, "outer");
         cluster.time.pass(2 * SECOND);
         FencedLock inner = lock(0, "inner");
         cluster.replicas.get(0).computer.pause(10 * SECOND);
         cluster.time.pass(12 * SECOND);
+
+        assertThat(read(granted(waiter))).isGreaterThan(read(inner));
+    }
+
+    @Test
+    void waiterFollowsTheInnerTokenThatIsFirstReadAfterTheRelease() {
+        read(lock(1, "unrelated"));
+        FencedLock outer = lock(0, "outer");
+        CompletableFuture<Optional<FencedLock>> waiter = replicas.request(1, "outer");
+        cluster.time.pass(2 * SECOND);
+        FencedLock inner = lock(0, "inner");
+        inner.release();
+        outer.release();
+        cluster.time.pass(SECOND);
+
+        assertThat(read(granted(waiter))).isGreaterThan(read(inner));
+    }
+
+    @Test
+    void waiterFollowsTheInnerTokenThatCouldNotBeDrawn() {
+        read(lock(1, "unrelated"));
+        FencedLock outer = lock(0, "outer");
+        CompletableFuture<Optional<FencedLock>> waiter = replicas.request(1, "outer");
+        cluster.time.pass(2 * SECOND);
+        FencedLock inner = lock(0, "inner");
+        cluster.unavailableUntil = cluster.time.now() + 20 * SECOND;
+        cluster.time.pass(6 * SECOND);
+        assertThat(outer.isHeld()).isFalse();
+        outer.releaseAfter(Duration.ZERO);
+        cluster.time.pass(20 * SECOND);
 
         assertThat(read(granted(waiter))).isGreaterThan(read(inner));
     }
