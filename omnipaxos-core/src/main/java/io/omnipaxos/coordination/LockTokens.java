@@ -96,9 +96,10 @@ final class LockTokens {
                 .flatMap(List::stream)
                 .filter(other -> other.request.number() > lock.request.number())
                 .toList();
-        if (!later.isEmpty()) {
-            fix(takeUnread(lock));
-            later.forEach(other -> fix(takeUnread(other)));
+        later.forEach(other -> fix(takeUnread(other)));
+        if (!later.isEmpty() || !drawn.isEmpty()) {
+            // Its slot is then freed only after the draws.
+            CompletableFuture<?> unused = lock.enterInLog(lock.knownToken());
         }
         losses++;
     }

@@ -143,6 +143,31 @@ class LockTokensTest {
     }
 
     @Test
+    void lockThatWasReportedAsLostExpiresOnlyAfterTheDrawOfItsInnerLock() {
+        FencedLock outer = lock(0, "outer");
+        FencedLock inner = lock(0, "inner");
+        cluster.unavailableUntil = cluster.time.now() + 8 * SECOND;
+        cluster.time.pass(6 * SECOND);
+        assertThat(outer.isHeld()).isFalse();
+        cluster.time.pass(6 * SECOND);
+
+        assertThat(tokenOfTheSuccessorOf(outer)).isGreaterThan(read(inner));
+    }
+
+    @Test
+    void lockExpiresOnlyAfterAPendingDrawOfAnotherThread() {
+        FencedLock outer = lock(0, "outer");
+        CompletableFuture<Optional<FencedLock>> request = CompletableFuture.supplyAsync(
+                        () -> replicas.coordinators.get(0).locks().acquire("inner", Duration.ZERO))
+                .join();
+        cluster.time.pass(SECOND);
+        FencedLock inner = granted(request);
+        VisibleTokens.read(inner);
+
+        assertThat(tokenOfTheSuccessorOf(outer)).isGreaterThan(read(inner));
+    }
+
+    @Test
     void drawOutlastsAnOutage() {
         FencedLock held = lock(0, "key");
         long earlier = read(lock(1, "other"));
@@ -201,6 +226,25 @@ class LockTokensTest {
                 .extracting(Slot::key)
                 .contains("order-1", "account-4")
                 .doesNotContain("account-2");
+    }
+
+    /** Lets a lock of replica 0 expire while its log rows fail for two seconds, and its changes of slots succeed. */
+    private long tokenOfTheSuccessorOf(FencedLock lock) {
+        SimulatedCluster.Instance holder = cluster.replicas.get(0);
+        holder.cutOffUntil = cluster.time.now() + 1;
+        lock.releaseAfter(Duration.ZERO);
+        cluster.transcript = statement -> {
+            if (statement.contains("changeSlots")) {
+                holder.cutOffUntil = cluster.time.now() + 2 * SECOND;
+                cluster.transcript = null;
+            }
+        };
+        cluster.time.pass(SECOND);
+        CompletableFuture<Long> token =
+                replicas.request(1, lock.key()).thenCompose(successor -> VisibleTokens.read(successor.orElseThrow()));
+        cluster.time.pass(4 * SECOND);
+        assertThat(token).isCompleted();
+        return token.join();
     }
 
     private void useWithoutReading(String key, int times) {
