@@ -39,8 +39,8 @@ final class LockTokens {
     /** The token of each pending draw, or 0. */
     private final Map<LockTable.Request, Long> drawn = new HashMap<>();
 
-    /** Counts the calls of {@link #beforeLoss}. A draw that fails after one cannot be repeated before the release. */
-    private long losses;
+    /** The locks that are being drawn, and whether that may be repeated. It may not once an earlier lock is being lost. */
+    private final Map<LockClaim, Boolean> repeatable = new HashMap<>();
 
     LockTokens(Locks locks) {
         this.locks = locks;
@@ -75,6 +75,7 @@ final class LockTokens {
             newGroups = 0;
             readGroups.computeIfPresent(groupOf(lock.key()), (group, left) -> left == 1 ? null : left - 1);
         }
+        repeatable.remove(lock);
         unread.computeIfPresent(lock.owner, (owner, nested) -> nested.remove(lock) && nested.isEmpty() ? null : nested);
     }
 
@@ -101,7 +102,7 @@ final class LockTokens {
             // Its slot is then freed only after the draws.
             CompletableFuture<?> unused = lock.enterInLog(lock.knownToken());
         }
-        losses++;
+        repeatable.replaceAll((other, repeats) -> repeats && other.request.number() <= lock.request.number());
     }
 
     private List<LockClaim> takeUnread(LockClaim lock) {
@@ -138,6 +139,7 @@ final class LockTokens {
                 LockTable.Request request = locks.newRequest(lock.session);
                 requests.put(lock, request);
                 drawn.put(request, 0L);
+                repeatable.put(lock, true);
                 commands.add(attachment.append(new SessionCommand.UpdateLock(
                         SessionCommand.LockAction.TRY,
                         request.session(),
@@ -149,8 +151,7 @@ final class LockTokens {
         }
         if (!requests.isEmpty()) {
             Attachment attachment = requests.keySet().iterator().next().session.attachment;
-            long lossesBefore = losses;
-            attachment.after(allOf(commands), failure -> record(attachment, requests, lossesBefore));
+            attachment.after(allOf(commands), failure -> record(attachment, requests));
         }
     }
 
@@ -160,16 +161,15 @@ final class LockTokens {
     }
 
     /** A waiter that the log has granted a lower token loses it to the record. */
-    private void record(Attachment attachment, Map<LockClaim, LockTable.Request> requests, long lossesBefore) {
+    private void record(Attachment attachment, Map<LockClaim, LockTable.Request> requests) {
         Map<LockClaim, Long> tokens = new LinkedHashMap<>();
         requests.forEach((lock, request) -> tokens.put(lock, drawn.remove(request)));
         Runnable repeat = () -> {
             Future<?> unused = attachment.later(REPEAT_AFTER, () -> {
-                if (losses == lossesBefore) {
-                    draw(List.copyOf(tokens.keySet()));
-                } else {
-                    tokens.keySet().forEach(LockClaim::giveUpDrawing);
-                }
+                tokens.keySet().stream()
+                        .filter(lock -> !repeatable.getOrDefault(lock, false))
+                        .forEach(LockClaim::giveUpDrawing);
+                draw(List.copyOf(tokens.keySet()));
             });
         };
         if (tokens.containsValue(0L)) {
@@ -181,6 +181,7 @@ final class LockTokens {
         attachment.after(allOf(records), failure -> {
             if (tokens.keySet().stream().allMatch(lock -> !lock.isOpen() || lock.loggedToken() != 0)) {
                 tokens.forEach(LockClaim::fixToken);
+                tokens.keySet().forEach(repeatable::remove);
             } else {
                 repeat.run();
             }

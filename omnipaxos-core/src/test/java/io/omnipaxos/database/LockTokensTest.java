@@ -180,6 +180,18 @@ class LockTokensTest {
     }
 
     @Test
+    void drawOutlastsTheExpiryOfALaterLock() {
+        FencedLock held = lock(0, "key");
+        lock(0, "later").releaseAfter(Duration.ofSeconds(2));
+        cluster.unavailableUntil = cluster.time.now() + 12 * SECOND;
+        CompletableFuture<Long> token = VisibleTokens.read(held);
+        cluster.time.pass(16 * SECOND);
+
+        assertThat(token).isCompleted();
+        assertThat(held.isHeld()).isTrue();
+    }
+
+    @Test
     void lockWhoseDrawHasFailedEndsOnlyIfItsTokenIsRead() {
         lock(0, "outer").releaseAfter(Duration.ofSeconds(1));
         FencedLock inner = lock(0, "inner");
