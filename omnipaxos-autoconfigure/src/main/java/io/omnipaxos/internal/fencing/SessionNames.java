@@ -58,7 +58,7 @@ final class SessionNames {
         if (server == null || server.endsIdleTransactions()) {
             return;
         }
-        Connection physical = rows.connection().unwrap(Connection.class);
+        Connection physical = Pools.physical(rows.connection());
         String original = name(physical).replaceFirst(SUFFIX + ":.*", "");
         String suffix =
                 marks.stream().limit(MAX_MARKS).map(SessionNames::text).collect(Collectors.joining("", SUFFIX, ""));

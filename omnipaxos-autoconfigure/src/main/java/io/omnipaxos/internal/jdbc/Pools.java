@@ -30,6 +30,8 @@ public final class Pools {
     static final String TOMCAT = "org.apache.tomcat.jdbc.pool.DataSource";
     static final String DBCP = "org.apache.commons.dbcp2.BasicDataSource";
 
+    private static final String PG_CONNECTION = "org.postgresql.PGConnection";
+
     private static final Set<String> PLAIN_POOLS = Set.of(HIKARI, DBCP, "org.apache.tomcat.jdbc.pool.DataSourceProxy");
 
     /** The classes of drivers, and of other pools, that connect to one database. */
@@ -98,9 +100,17 @@ public final class Pools {
                                 .allMatch(PLAIN_TYPES.asMatchPredicate()));
     }
 
+    /** Returns the driver's connection to PostgreSQL, which outlasts a pool's proxy. Many proxies unwrap {@code Connection} to themselves. */
+    public static Connection physical(Connection connection) throws SQLException {
+        Class<?> type = load(PG_CONNECTION);
+        return type != null && connection.isWrapperFor(type) && connection.unwrap(type) instanceof Connection own
+                ? own
+                : connection;
+    }
+
     /** Returns what PostgreSQL's driver takes for its server process. A pooler announces an id of its own, to route cancellations. */
     public static String announcedProcess(Connection connection) throws SQLException {
-        Class<?> type = load("org.postgresql.PGConnection");
+        Class<?> type = load(PG_CONNECTION);
         if (type == null || !connection.isWrapperFor(type)) {
             return "";
         }

@@ -8,6 +8,7 @@ import io.omnipaxos.spring.StaleTokenException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,6 +19,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -98,6 +100,26 @@ class PostgresFencedTransactionTests extends ServerTransactionContract {
             own.execute("rollback");
             assertThat(name(own)).doesNotContain("omnipaxos:");
         }));
+    }
+
+    /** Unlike HikariCP's connections, this proxy unwraps to itself. */
+    @Test
+    @SuppressWarnings("serial")
+    void nameEndsWithARollbackThatReturnsAWrappedConnection() {
+        DataSource lazy = new LazyConnectionDataSourceProxy(pool);
+        JdbcTransactionManager manager = new JdbcTransactionManager(lazy) {
+            @Override
+            protected void doRollback(DefaultTransactionStatus status) {
+                super.doRollback(status);
+                JdbcUtils.closeConnection(DataSourceUtils.getConnection(lazy));
+            }
+        };
+
+        assertThatExceptionOfType(DataAccessException.class)
+                .isThrownBy(() -> runJobs(manager, List.of(own -> own.execute("select 1 / 0"))));
+
+        assertThat(outside.queryForList("select application_name from pg_stat_activity", String.class))
+                .noneMatch(name -> name.contains("omnipaxos:"));
     }
 
     private void runJobs(JdbcTransactionManager manager, List<Consumer<JdbcTemplate>> jobs) {
