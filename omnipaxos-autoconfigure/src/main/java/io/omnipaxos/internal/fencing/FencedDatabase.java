@@ -131,16 +131,26 @@ final class FencedDatabase {
         BooleanSupplier isConnected = () -> !isLazy || !connection.toString().contains("Lazy Connection proxy");
         return openTransactions.entry(isConnected, () -> {
             String tag = tags.anyName();
+            // On this thread, a router does not select the server or user of the transaction.
+            Supplier<Connection> connector = tag == null || isPlain ? null : Aborts.connector(connection);
             Aborts.abort(connection);
             if (tag != null) {
-                try {
-                    // Callers that wait for this transaction may have exhausted the pool.
-                    execute(settings, null, true, STATEMENT_SECONDS, rows -> SessionTags.endSession(rows, tag));
-                } catch (SQLException failure) {
-                    throw translate(failure);
-                }
+                endSession(tag, connector, settings);
             }
         });
+    }
+
+    private void endSession(String tag, @Nullable Supplier<Connection> connector, FencingSettings settings) {
+        try (Connection direct = connector == null ? null : connector.get()) {
+            if (direct != null) {
+                SessionTags.endSession(rows(direct, settings, STATEMENT_SECONDS), tag);
+            } else {
+                // Callers that wait for this transaction may have exhausted the pool.
+                execute(settings, null, true, STATEMENT_SECONDS, rows -> SessionTags.endSession(rows, tag));
+            }
+        } catch (SQLException failure) {
+            throw translate(failure);
+        }
     }
 
     void close() {

@@ -7,10 +7,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.ThrowingSupplier;
 
 /**
  * Ends the transaction of a connection that another thread may be using. The drivers of MariaDB and MySQL would send {@code KILL} with
@@ -19,6 +21,8 @@ import org.springframework.util.ReflectionUtils;
 public final class Aborts {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Aborts.class);
+
+    private static final String MARIADB = "org.mariadb.jdbc.";
 
     private Aborts() {}
 
@@ -50,9 +54,26 @@ public final class Aborts {
         }
     }
 
+    /** Returns a source of connections with the same address and user, or null unless the driver is MariaDB's. */
+    public static @Nullable ThrowingSupplier<Connection> connector(Connection connection) {
+        Class<?> type = Pools.load(MARIADB + "Connection");
+        try {
+            if (type != null && connection.isWrapperFor(type)) {
+                Object context = type.getMethod("getContext").invoke(connection.unwrap(type));
+                Method getter = Class.forName(MARIADB + "client.Context").getMethod("getConf");
+                Method connect = Class.forName(MARIADB + "Driver").getMethod("connect", getter.getReturnType());
+                Object settings = getter.invoke(context);
+                return () -> (Connection) connect.invoke(null, settings);
+            }
+        } catch (SQLException | ReflectiveOperationException | RuntimeException failure) {
+            LOGGER.debug("The settings of a connection cannot be read", failure);
+        }
+        return null;
+    }
+
     /** The abort of a closed client sends nothing. Closing it waits for a running statement unless its socket is closed. */
     private static void closeMariaDb(Connection connection) throws Exception {
-        Class<?> type = Pools.load("org.mariadb.jdbc.Connection");
+        Class<?> type = Pools.load(MARIADB + "Connection");
         if (type != null && connection.isWrapperFor(type)) {
             Object outer = type.getMethod("getClient").invoke(connection.unwrap(type));
             // A client for several hosts reconnects even if it is closed, so it must stay open for the rollback.

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.spring.FakeLeadership;
+import io.omnipaxos.spring.LockLostException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -25,6 +27,7 @@ import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 @Tag("long")
 @Tag("gate")
@@ -116,6 +119,36 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         catchDeadlock("drop table if exists absent", "do 0");
 
         assertThat(output).contains("The job bill has caught");
+    }
+
+    @Test
+    void lostLockEndsItsStatementBehindARouter() {
+        assumeTrue(url().startsWith("jdbc:mariadb"), "With MySQL's driver, the statement finishes first");
+        ThreadLocal<String> tenant = new ThreadLocal<>();
+        AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return tenant.get();
+            }
+        };
+        router.setTargetDataSources(Map.of("oslo", pool));
+        router.afterPropertiesSet();
+
+        Applications.on(router, leadership)
+                .withBean(FakeLocks.class)
+                .withBean(Work.class)
+                .run(other -> {
+                    CompletableFuture<Void> call = elsewhere(() -> {
+                        tenant.set("oslo");
+                        other.getBean(Work.class)
+                                .exclusive("order", () -> new JdbcTemplate(router).execute(slowQuery()));
+                    });
+                    awaitSlowSessions(1);
+
+                    other.getBean(FakeLocks.class).releaseByForce("order");
+
+                    assertEndsOnTheServer(call, LockLostException.class);
+                });
     }
 
     /** InnoDB rolls back the transaction that has written less. */

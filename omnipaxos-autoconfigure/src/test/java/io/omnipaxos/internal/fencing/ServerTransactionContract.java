@@ -295,7 +295,7 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
         jdbc.execute(slowQuery());
     }
 
-    private void assertEndsOnTheServer(CompletableFuture<Void> call, Class<? extends Throwable> failure) {
+    void assertEndsOnTheServer(CompletableFuture<Void> call, Class<? extends Throwable> failure) {
         awaitSlowSessions(0);
         assertThatThrownBy(call::join).hasCauseInstanceOf(failure);
         CyclicBarrier allHaveAConnection = new CyclicBarrier(POOL_SIZE);
@@ -306,7 +306,7 @@ abstract class ServerTransactionContract extends FencedTransactionContract {
         assertThat(amount()).isEqualTo(POOL_SIZE);
     }
 
-    private void awaitSlowSessions(int count) {
+    void awaitSlowSessions(int count) {
         eventually().until(() -> outside.queryForObject(slowSessions(), Integer.class) == count);
     }
 
