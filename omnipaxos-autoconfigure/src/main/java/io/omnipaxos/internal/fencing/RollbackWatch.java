@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -19,7 +20,7 @@ record RollbackWatch(Map<String, Long> counters) {
     private static final String COMMITS =
             "Com_(alter|analyze|begin|check$|commit|create|drop|flush|grant|lock|optimize|rename|repair|revoke|truncate).*";
     private static final String COUNTERS = "SHOW SESSION STATUS WHERE Variable_name REGEXP '^(" + COMMITS
-            + "|Com_rollback|Com_set_option|Handler_rollback|Innodb_deadlocks)$'";
+            + "|Com_rollback|Com_set_option|Com_show_status|Handler_rollback|Innodb_deadlocks)$'";
 
     static RollbackWatch begin(JdbcRows rows) throws SQLException {
         rows.update("SAVEPOINT omnipaxos_run");
@@ -31,6 +32,12 @@ record RollbackWatch(Map<String, Long> counters) {
     /** May be called once, because it turns the counters into their increases. */
     boolean wasRolledBack(JdbcRows rows, String job) throws SQLException {
         rows.query(COUNTERS, row -> counters.merge(row.getString(1), row.getLong(2), Long::sum));
+        // That query counts itself, and a new session counts from zero.
+        if (counters.getOrDefault("Com_show_status", 1L) <= 0) {
+            throw new SQLTransientConnectionException(
+                    "The transaction of " + job + " cannot commit, because the driver has replaced its lost connection",
+                    "08003");
+        }
         long rollbacks = counters.getOrDefault("Handler_rollback", 0L);
         try {
             if (rollbacks > 0) {

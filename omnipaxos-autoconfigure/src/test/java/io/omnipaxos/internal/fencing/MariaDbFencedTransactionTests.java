@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -119,6 +120,37 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         catchDeadlock("drop table if exists absent", "do 0");
 
         assertThat(output).contains("The job bill has caught");
+    }
+
+    @Test
+    void jobThatContinuesAfterAReconnectDoesNotCommit() {
+        try (HikariDataSource reconnecting = new HikariDataSource()) {
+            reconnecting.setJdbcUrl(url().replaceFirst("mariadb|mysql", "mariadb:sequential"));
+            reconnecting.setMaximumPoolSize(1);
+            JdbcTemplate own = new JdbcTemplate(reconnecting);
+            Runnable increment = () -> own.update("update counter set amount = amount + 1");
+            Runnable body = () -> {
+                increment.run();
+                outside.execute("kill " + own.queryForObject("select connection_id()", Long.class));
+                assertThatExceptionOfType(DataAccessException.class).isThrownBy(increment::run);
+                increment.run();
+            };
+
+            Applications.on(reconnecting, leadership)
+                    .withBean(FakeLocks.class)
+                    .withBean(Work.class)
+                    .run(other -> assertThatExceptionOfType(DataAccessException.class)
+                            .isThrownBy(() -> job(
+                                    other.getBean(Fencing.class),
+                                    leadership,
+                                    tokens.get(),
+                                    "bill",
+                                    new AtomicBoolean(),
+                                    body))
+                            .matches(Disruptions::isConnectionFailure));
+        }
+
+        assertThat(amount()).isZero();
     }
 
     @Test
