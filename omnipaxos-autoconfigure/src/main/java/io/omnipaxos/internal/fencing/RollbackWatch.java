@@ -20,7 +20,7 @@ record RollbackWatch(Map<String, Long> counters) {
     private static final String COMMITS =
             "Com_(alter|analyze|begin|check$|commit|create|drop|flush|grant|lock|optimize|rename|repair|revoke|truncate).*";
     private static final String COUNTERS = "SHOW SESSION STATUS WHERE Variable_name REGEXP '^(" + COMMITS
-            + "|Com_rollback|Com_set_option|Com_show_status|Handler_rollback|Innodb_deadlocks)$'";
+            + "|Com_rollback|Com_show_status|Handler_rollback|Innodb_deadlocks)$'";
 
     static RollbackWatch begin(JdbcRows rows) throws SQLException {
         rows.update("SAVEPOINT omnipaxos_run");
@@ -51,12 +51,10 @@ record RollbackWatch(Map<String, Long> counters) {
         }
         long commits = sum(COMMITS) - sum(".*temporary.*");
         long temporary = Math.max(0, sum("Com_create_temporary_table") - sum("Com_drop_temporary_table"));
-        // A failed statement counts once, and a deadlock at least twice. Only MariaDB counts the server's deadlocks.
+        // A failed statement counts once, and a deadlock in InnoDB at least twice. Only MariaDB counts the latter.
         boolean isLikely =
                 (rollbacks > 1 && counters.getOrDefault("Innodb_deadlocks", 1L) > 0) || sum("Com_rollback") > 0;
-        // Switching auto-commit on and off also commits.
-        boolean mayHaveCommitted = commits != 0 || sum("Com_set_option") > 1;
-        if (!mayHaveCommitted || (isLikely && commits == Math.min(temporary, sum("Com_drop_table")))) {
+        if (commits == 0 || (isLikely && commits == Math.min(temporary, sum("Com_drop_table")))) {
             return true;
         }
         LOGGER.warn(

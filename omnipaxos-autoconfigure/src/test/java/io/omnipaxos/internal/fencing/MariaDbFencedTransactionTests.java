@@ -63,7 +63,7 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
             strings = {
                 "do 0",
                 "commit",
-                "set autocommit = 1; set autocommit = 0",
+                "set @a = 1; set @b = 2",
                 "create temporary table gone (id int); drop table gone",
                 "drop table if exists absent",
                 "analyze table counter",
@@ -120,6 +120,30 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         catchDeadlock("drop table if exists absent", "do 0");
 
         assertThat(output).contains("The job bill has caught");
+    }
+
+    /** InnoDB does not count this deadlock, and the failed statement has not reached it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"do 0", "set @a = 1; set @b = 2"})
+    void jobThatCatchesADeadlockWithAMigrationDoesNotCommit(String first) {
+        outside.execute("create table if not exists migrated (id int primary key)");
+        String waiting = "select id from information_schema.processlist where state like '%metadata lock'";
+
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> job("bill", new AtomicBoolean(), () -> {
+                    List.of(first.split(";")).forEach(jdbc::execute);
+                    increment();
+                    jdbc.execute("select * from migrated");
+                    CompletableFuture<Void> migration = elsewhere(() -> SERVER.execute("truncate migrated"));
+                    eventually().until(() -> !outside.queryForList(waiting).isEmpty());
+                    assertThatExceptionOfType(ConcurrencyFailureException.class)
+                            .isThrownBy(() -> jdbc.update("insert into migrated values (1)"));
+                    migration.join();
+                    increment();
+                }))
+                .withMessageContaining("its first part");
+
+        assertThat(amount()).isZero();
     }
 
     @Test
