@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a log that learns of other processes' commands by polling do so more often while this process waits for a lock. The
@@ -27,6 +28,9 @@ final class GrantPolling {
     private final SlotLocks slots;
     private final Map<String, Wait> waits = new HashMap<>();
 
+    /** The wait that ended last. A caller that queues for the same key again starts at its pace. */
+    private @Nullable Wait latest;
+
     GrantPolling(SlotLocks slots) {
         this.slots = slots;
     }
@@ -35,6 +39,7 @@ final class GrantPolling {
     void queued(SessionLease session, String key) {
         if (session.attachment.log.isPolled() && !waits.containsKey(key)) {
             Wait wait = new Wait(session, key);
+            wait.turnNanos = latest != null && latest.key.equals(key) ? latest.turnNanos : 0;
             waits.put(key, wait);
             wait.schedule();
         }
@@ -65,6 +70,10 @@ final class GrantPolling {
 
         private long firstPlaceNanos;
         private int place = -1;
+
+        /** The time in which the queue has moved by one place, or 0. */
+        private long turnNanos;
+
         private Future<?> timer = CompletableFuture.completedFuture(null);
 
         Wait(SessionLease session, String key) {
@@ -78,6 +87,7 @@ final class GrantPolling {
             int ahead = slots.table().waitersAhead(key, session.id(), MAX_PLACE);
             if (ahead < 0) {
                 waits.remove(key);
+                latest = this;
                 return false;
             }
             Slot slot = slots.find(key);
@@ -88,7 +98,7 @@ final class GrantPolling {
             ahead += slot == null ? 0 : 1;
             long unchanged = session.attachment.host.nanos() - sinceNanos;
             long interval = Math.max(MIN_INTERVAL_NANOS * (1 + 2L * ahead), unchanged / BACK_OFF_DIVISOR * (1 + ahead));
-            long delay = Math.max(interval, expectedWait(ahead) / 2);
+            long delay = Math.max(interval, expectedWait(ahead) * 7 / 8);
             timer.cancel(false);
             timer = session.attachment.later(delay, () -> poll(delay));
             return true;
@@ -100,11 +110,11 @@ final class GrantPolling {
             if (ahead > place) {
                 firstPlace = ahead;
                 firstPlaceNanos = now;
+            } else if (ahead < place) {
+                turnNanos = Math.min(MAX_TURN_NANOS, (now - firstPlaceNanos) / (firstPlace - ahead));
             }
             place = ahead;
-            return ahead == firstPlace
-                    ? 0
-                    : ahead * Math.min(MAX_TURN_NANOS, (now - firstPlaceNanos) / (firstPlace - ahead));
+            return ahead * turnNanos;
         }
 
         /** A recent poll for another reason serves as well, so the number of keys does not multiply the polls. */

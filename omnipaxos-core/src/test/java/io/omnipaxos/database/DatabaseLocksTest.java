@@ -97,6 +97,22 @@ class DatabaseLocksTest {
     }
 
     @Test
+    void replicasThatTakeTurnsKeepThePaceOfTheirKey() {
+        start(10);
+        List<CompletableFuture<Optional<FencedLock>>> requests = new ArrayList<>();
+        IntStream.range(0, 10).forEach(replica -> requests.add(request(replica, "key")));
+        long statements = 0;
+        for (int turn = 0; turn < 50; turn++) {
+            long sent = statementsDuring(25 * MILLISECOND, 0);
+            statements += turn < 20 ? 0 : sent;
+            Future<?> unused = granted(requests.get(turn)).release();
+            requests.add(request(turn % 10, "key"));
+        }
+
+        assertThat(statements).isLessThan(55);
+    }
+
+    @Test
     void pollingEndsWithTheWait() {
         start(3);
         FencedLock held = granted(request(0, "key"));
