@@ -19,6 +19,9 @@ final class SlotScans {
     /** The least time between two reviews, as a multiple of their duration. An old snapshot on PostgreSQL makes them slow. */
     private static final int BACK_OFF = 20;
 
+    /** How many replicas scan in the time of one review. In a larger cluster, each skips some scans. */
+    private static final int SCANS_PER_REVIEW = 4;
+
     /** A take that has failed may still take effect. */
     private static final int LEASES_AFTER_A_FAILURE = 12;
 
@@ -46,12 +49,13 @@ final class SlotScans {
     }
 
     boolean isReviewDue(long nowNanos) {
-        return nowNanos >= (isScanDue(nowNanos) ? scanNotBeforeNanos : reviewAtNanos);
+        return nowNanos >= reviewAtNanos || isScanDue(nowNanos);
     }
 
     /** Returns whether a review must read the whole table. */
     boolean isScanDue(long nowNanos) {
-        return hasOlderReplica || nowNanos >= scanAtNanos || nowNanos < scanUntilNanos;
+        return nowNanos >= scanNotBeforeNanos
+                && (hasOlderReplica || nowNanos >= scanAtNanos || nowNanos < scanUntilNanos);
     }
 
     Set<Integer> taken() {
@@ -63,7 +67,8 @@ final class SlotScans {
         long duration = nowNanos - startedNanos;
         long backOff = Math.min(BACK_OFF * Math.min(duration, lastReviewNanos), 4 * leaseNanos);
         reviewAtNanos = startedNanos + Math.max(leaseNanos / REVIEWS_PER_LEASE, backOff);
-        scanNotBeforeNanos = scanned ? reviewAtNanos : scanNotBeforeNanos;
+        long skipped = sessions.size() / SCANS_PER_REVIEW * (leaseNanos / REVIEWS_PER_LEASE);
+        scanNotBeforeNanos = scanned ? reviewAtNanos + skipped : scanNotBeforeNanos;
         lastReviewNanos = duration;
     }
 

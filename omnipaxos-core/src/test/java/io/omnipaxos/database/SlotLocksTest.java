@@ -89,6 +89,20 @@ class SlotLocksTest extends DatabaseLocksTest {
     }
 
     @Test
+    void scansOfABusyClusterDoNotGrowWithItsReplicas() {
+        start(16);
+        cluster.tables.scans = 0;
+        for (int i = 0; i < 50; i++) {
+            granted(request(i % 16, "key-" + i));
+            cluster.time.pass(200 * MILLISECOND);
+        }
+        assertThat(cluster.tables.scans).isLessThan(90);
+
+        cluster.time.pass(4 * SECOND);
+        assertThat(coordinators.get(0).listLocks("key", "", 100)).hasSize(50);
+    }
+
+    @Test
     void takeThatArrivesLateIsFreedOnceAnotherReplicaMeetsIt() {
         start(2);
         long session = coordinators.get(0).status().session();
