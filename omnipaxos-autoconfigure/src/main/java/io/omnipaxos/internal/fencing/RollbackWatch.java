@@ -33,14 +33,10 @@ record RollbackWatch(Map<String, Long> counters) {
     boolean wasRolledBack(JdbcRows rows, String job) throws SQLException {
         rows.query(COUNTERS, row -> counters.merge(row.getString(1), row.getLong(2), Long::sum));
         // That query counts itself, and a new session counts from zero.
-        if (counters.getOrDefault("Com_show_status", 1L) <= 0) {
-            throw new SQLTransientConnectionException(
-                    "The transaction of " + job + " cannot commit, because the driver has replaced its lost connection",
-                    "08003");
-        }
+        boolean isNewSession = counters.getOrDefault("Com_show_status", 1L) <= 0;
         long rollbacks = counters.getOrDefault("Handler_rollback", 0L);
         try {
-            if (rollbacks > 0) {
+            if (rollbacks > 0 || isNewSession) {
                 rows.update("RELEASE SAVEPOINT omnipaxos_run");
             }
             return false;
@@ -48,6 +44,11 @@ record RollbackWatch(Map<String, Long> counters) {
             if (failure.getErrorCode() != NO_SUCH_SAVEPOINT) {
                 throw failure;
             }
+        }
+        if (isNewSession) {
+            throw new SQLTransientConnectionException(
+                    "The transaction of " + job + " cannot commit, because the driver has replaced its lost connection",
+                    "08003");
         }
         long commits = sum(COMMITS) - sum(".*temporary.*");
         long temporary = Math.max(0, sum("Com_create_temporary_table") - sum("Com_drop_temporary_table"));

@@ -139,7 +139,9 @@ class FencingConfiguration {
                     "org.postgresql.core.BaseConnection",
                     "org.postgresql.core.QueryExecutor",
                     "org.postgresql.PGConnection",
-                    "org.mariadb.jdbc.Connection")) {
+                    "org.mariadb.jdbc.Connection",
+                    "org.mariadb.jdbc.Driver",
+                    "org.mariadb.jdbc.client.Context")) {
                 hints.reflection().registerTypeIfPresent(classLoader, type, MemberCategory.INVOKE_PUBLIC_METHODS);
             }
             for (String manager : List.of(

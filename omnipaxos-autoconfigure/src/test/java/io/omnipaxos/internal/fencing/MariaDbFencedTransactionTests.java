@@ -178,6 +178,28 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
     }
 
     @Test
+    void jobWhoseDriverReplaysItsTransactionCommits() {
+        try (HikariDataSource replaying = new HikariDataSource()) {
+            replaying.setJdbcUrl(url().replaceFirst("mariadb|mysql", "mariadb:sequential") + "&transactionReplay=true");
+            replaying.setMaximumPoolSize(1);
+            JdbcTemplate own = new JdbcTemplate(replaying);
+            Runnable body = () -> {
+                own.update("update counter set amount = amount + 1");
+                outside.execute("kill " + own.queryForObject("select connection_id()", Long.class));
+                own.update("update counter set amount = amount + 1");
+            };
+
+            Applications.on(replaying, leadership)
+                    .withBean(FakeLocks.class)
+                    .withBean(Work.class)
+                    .run(other -> job(
+                            other.getBean(Fencing.class), leadership, tokens.get(), "bill", new AtomicBoolean(), body));
+        }
+
+        assertThat(amount()).isEqualTo(2);
+    }
+
+    @Test
     void lostLockEndsItsStatementBehindARouter() {
         assumeTrue(url().startsWith("jdbc:mariadb"), "With MySQL's driver, the statement finishes first");
         ThreadLocal<String> tenant = new ThreadLocal<>();
