@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.adapters.PollerDrain;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.locks.OpenLocks;
 import io.omnipaxos.internal.locks.TransactionalLocks;
@@ -16,7 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
@@ -91,6 +94,12 @@ class NamesConfiguration {
         return coordinator == null
                 ? new NoCoordination(DisabledConfiguration.REASON).locks()
                 : TransactionalLocks.of(new OpenLocks(coordinator.locks(), refused));
+    }
+
+    @Bean
+    @ConditionalOnClass(name = "org.springframework.integration.endpoint.AbstractPollingEndpoint")
+    static PollerDrain omniPaxosPollerDrain(ConfigurableListableBeanFactory beanFactory) {
+        return new PollerDrain(beanFactory);
     }
 
     /** For auto-configurations that also work with nothing but a {@code Leadership} bean. */

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.integration;
 
 import io.omnipaxos.internal.adapters.LockRequests;
+import io.omnipaxos.internal.adapters.RegistryThreads;
 import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -34,6 +35,7 @@ import org.springframework.util.Assert;
  *
  * <p>The interruptible methods throw if the thread is interrupted before the call, or while it waits for another holder. An interrupt
  * does not end their first attempt. If that gets the lock, the interrupt takes effect at the unlock, or after one second.
+ * When the context stops, pollers first finish their current message.
  */
 public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
 
@@ -47,6 +49,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
 
     private final FencedLocks locks;
     private final String prefix;
+    private final RegistryThreads threads;
 
     /** Contains held locks only. Each entry is used by its owner's thread alone, until that terminates. */
     private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
@@ -67,6 +70,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
     public OmniPaxosLockRegistry(FencedLocks locks, String prefix) {
         this.locks = locks;
         this.prefix = prefix;
+        this.threads = RegistryThreads.of(locks);
     }
 
     /**
@@ -173,6 +177,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
         }
 
         private boolean acquireUninterruptibly(Duration timeout) {
+            threads.addCurrent();
             return reenter() || hold(LockRequests.join(locks, key, timeout, Instant.EPOCH));
         }
 
