@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
+import io.omnipaxos.internal.jdbc.Pools;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -57,7 +58,7 @@ final class SessionTags implements TransactionSynchronization {
         List<Mark> added = all.stream().filter(mark -> !marks.contains(mark)).toList();
         List<String> prefixes = added.stream().map(SessionTags::prefix).toList();
         try {
-            physical = own.connection().unwrap(Connection.class);
+            physical = Pools.physical(own.connection());
             rows = own;
             TransactionSynchronizationManager.registerSynchronization(this);
             long session = own.query(

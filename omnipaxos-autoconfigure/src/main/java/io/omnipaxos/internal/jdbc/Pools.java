@@ -32,6 +32,11 @@ public final class Pools {
 
     private static final String PG_CONNECTION = "org.postgresql.PGConnection";
 
+    private static final List<Class<?>> DRIVER_CONNECTIONS = Stream.of(
+                    PG_CONNECTION, "org.mariadb.jdbc.Connection", "com.mysql.cj.jdbc.JdbcConnection")
+            .<Class<?>>flatMap(name -> Stream.ofNullable(load(name)))
+            .toList();
+
     private static final Set<String> PLAIN_POOLS = Set.of(HIKARI, DBCP, "org.apache.tomcat.jdbc.pool.DataSourceProxy");
 
     /** The classes of drivers, and of other pools, that connect to one database. */
@@ -100,12 +105,19 @@ public final class Pools {
                                 .allMatch(PLAIN_TYPES.asMatchPredicate()));
     }
 
-    /** Returns the driver's connection to PostgreSQL, which outlasts a pool's proxy. Many proxies unwrap {@code Connection} to themselves. */
+    /** Returns the driver's connection, which outlasts a pool's proxy. Many proxies unwrap {@code Connection} to themselves. */
     public static Connection physical(Connection connection) throws SQLException {
-        Class<?> type = load(PG_CONNECTION);
-        return type != null && connection.isWrapperFor(type) && connection.unwrap(type) instanceof Connection own
-                ? own
-                : connection;
+        for (Class<?> type : DRIVER_CONNECTIONS) {
+            if (connection.isWrapperFor(type) && connection.unwrap(type) instanceof Connection own) {
+                return own;
+            }
+        }
+        return connection.unwrap(Connection.class);
+    }
+
+    /** Returns whether a connection has the type of a known driver. */
+    public static boolean isPhysical(Connection connection) {
+        return DRIVER_CONNECTIONS.stream().anyMatch(type -> type.isInstance(connection));
     }
 
     /** Returns what PostgreSQL's driver takes for its server process. A pooler announces an id of its own, to route cancellations. */
