@@ -34,6 +34,7 @@ final class FencedTransaction {
     private final List<Fence> fences = new ArrayList<>();
 
     private @Nullable ConnectionHolder holder;
+    private @Nullable ConnectionHooks hooks;
     private @Nullable OwnTransaction own;
     private @Nullable SessionTags tags;
     private RowAddresses addresses = RowAddresses.NONE;
@@ -119,23 +120,31 @@ final class FencedTransaction {
                         instanceof ConnectionHolder bound) {
             holder = bound;
             allowAbort(fences.stream().map(Fence::grant).toList(), false);
-            tagUnlessLazy();
+            tagUnlessLazy(false);
         }
     }
 
     /** A lazy proxy would take its connection from the pool earlier than the application needs it. */
-    private void tagUnlessLazy() {
-        if (fences.isEmpty()
-                || !isInnermost()
-                || database().routesLate()
-                || (own == null && (database().isLazy() || connection() instanceof ConnectionProxy))) {
+    private void tagUnlessLazy(boolean isJoined) {
+        if (fences.isEmpty() || (own == null && (database().isLazy() || connection() instanceof ConnectionProxy))) {
+            return;
+        }
+        if (database().routesLate()) {
+            hooks().beforeNextStatement(() -> identifySession(null));
+        } else {
+            identifySession(isJoined || manager.defersWrites() ? null : hooks());
+        }
+    }
+
+    private void identifySession(@Nullable ConnectionHooks ofFirstStatement) {
+        if (!isInnermost()) {
             return;
         }
         tag();
         try {
             if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
                 List<Mark> marks = fences.stream().map(Fence::mark).toList();
-                database().sessionNames.add(rows(fences.get(0).grant()), marks);
+                database().sessionNames.add(rows(fences.get(0).grant()), marks, ofFirstStatement);
             }
         } catch (SQLException closed) {
             // The next statement reports it.
@@ -224,7 +233,7 @@ final class FencedTransaction {
         add(grant, connection);
         grant.joined.add(this);
         allowAbort(verifies(grant) ? List.of(grant) : List.of(), true);
-        tagUnlessLazy();
+        tagUnlessLazy(true);
     }
 
     private void add(Grant grant, @Nullable Connection busy) {
@@ -286,8 +295,11 @@ final class FencedTransaction {
         OwnTransaction part = Objects.requireNonNull(own);
         boolean enters = part.claimTime();
         try {
-            if (!database().routesLate()) {
-                part.watchForRollback(rows(part.grant));
+            ConnectionHooks.Action watch = () -> part.watchForRollback(rows(part.grant), hooks());
+            if (database().routesLate()) {
+                hooks().beforeNextStatement(watch);
+            } else {
+                watch.run();
             }
         } catch (SQLException failure) {
             throw translate(failure);
@@ -312,11 +324,13 @@ final class FencedTransaction {
     }
 
     void beforeRollback() {
+        removeHooks();
         forbidAbort();
         isEnding = true;
     }
 
     void beforeCommit() {
+        removeHooks();
         forbidAbort();
         if (fences.isEmpty() || execution.isRollbackOnly()) {
             isEnding = true;
@@ -506,12 +520,29 @@ final class FencedTransaction {
         return FencedDatabase.rows(connection(), grant.settings);
     }
 
+    private void removeHooks() {
+        if (hooks != null) {
+            hooks.remove();
+        }
+    }
+
+    private ConnectionHooks hooks() {
+        if (hooks == null) {
+            hooks = new ConnectionHooks(holder());
+        }
+        return hooks;
+    }
+
     private Connection connection() {
+        return holder().getConnection();
+    }
+
+    private ConnectionHolder holder() {
         if (holder == null) {
             throw new IllegalStateException(
                     "The transaction manager '" + manager.name()
                             + "' does not expose the JDBC connection of its transactions, so they cannot be fenced. Set its JpaDialect");
         }
-        return holder.getConnection();
+        return holder;
     }
 }

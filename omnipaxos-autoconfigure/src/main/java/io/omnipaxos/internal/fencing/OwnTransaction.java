@@ -67,9 +67,9 @@ final class OwnTransaction {
      * After a deadlock, InnoDB and H2 roll the whole transaction back and silently begin another one. On H2, a row that this one has
      * inserted first shows that. H2 commits it if the method changes the isolation.
      */
-    void watchForRollback(JdbcRows rows) throws SQLException {
+    void watchForRollback(JdbcRows rows, ConnectionHooks hooks) throws SQLException {
         if (decidesOutcome && watch == null && rows.dialect() == SqlDialect.MYSQL) {
-            watch = RollbackWatch.begin(rows);
+            watch = RollbackWatch.begin(rows, hooks);
         } else if (decidesOutcome && marker == 0 && rows.dialect() == SqlDialect.H2) {
             marker = ThreadLocalRandom.current().nextLong(Long.MIN_VALUE, StoredTimes.END_OF_MARKERS);
             rows.insertTime(grant.job(run), marker, grant.token);

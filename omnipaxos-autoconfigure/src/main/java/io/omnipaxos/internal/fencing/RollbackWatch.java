@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * the transaction before the application has set it up. A savepoint disappears in a rollback, but also in an implicit commit, and the
  * session's counters tell the two apart.
  */
-record RollbackWatch(Map<String, Long> counters) {
+record RollbackWatch(Map<String, Long> counters, ConnectionHooks hooks) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
 
@@ -22,11 +22,15 @@ record RollbackWatch(Map<String, Long> counters) {
     private static final String COUNTERS = "SHOW SESSION STATUS WHERE Variable_name REGEXP '^(" + COMMITS
             + "|Com_rollback|Com_show_status|Handler_rollback|Innodb_deadlocks)$'";
 
-    static RollbackWatch begin(JdbcRows rows) throws SQLException {
+    static RollbackWatch begin(JdbcRows rows, ConnectionHooks hooks) throws SQLException {
         rows.update("SAVEPOINT omnipaxos_run");
         Map<String, Long> counters = new HashMap<>();
         rows.query(COUNTERS, row -> counters.merge(row.getString(1), -row.getLong(2), Long::sum));
-        return new RollbackWatch(counters);
+        if (!counters.containsKey("Com_create_temporary_table")) {
+            // MySQL counts a temporary table like one whose DDL commits.
+            hooks.watchDeadlocks();
+        }
+        return new RollbackWatch(counters, hooks);
     }
 
     /** May be called once, because it turns the counters into their increases. */
@@ -55,7 +59,10 @@ record RollbackWatch(Map<String, Long> counters) {
         // A failed statement counts once, and a deadlock in InnoDB at least twice. Only MariaDB counts the latter.
         boolean isLikely =
                 (rollbacks > 1 && counters.getOrDefault("Innodb_deadlocks", 1L) > 0) || sum("Com_rollback") > 0;
-        if (commits == 0 || (isLikely && commits == Math.min(temporary, sum("Com_drop_table")))) {
+        boolean mayBeTemporary = sum("Com_create_table") > 0 && commits == sum("Com_(create|drop)_table");
+        if (commits == 0
+                || (mayBeTemporary && hooks.sawDeadlock())
+                || (isLikely && commits == Math.min(temporary, sum("Com_drop_table")))) {
             return true;
         }
         LOGGER.warn(

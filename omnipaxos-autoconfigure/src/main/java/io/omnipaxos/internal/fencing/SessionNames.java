@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -21,7 +22,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * notices neither a paused client, nor a killed one during a statement. Thread-safe.
  *
  * <p>The marks are appended to {@code application_name} until the transaction ends. The driver sets that name without beginning the
- * transaction, unlike any statement. Where another client could inherit it, {@code SET LOCAL} is used instead. Safety does not depend on the names.
+ * transaction, unlike any statement. Where another client could inherit it, {@code SET LOCAL} precedes the first statement instead.
+ * Safety does not depend on the names.
  */
 final class SessionNames {
 
@@ -53,7 +55,8 @@ final class SessionNames {
         }
     }
 
-    void add(JdbcRows rows, List<Mark> marks) throws SQLException {
+    /** @param hooks null unless they see the first statement of the transaction */
+    void add(JdbcRows rows, List<Mark> marks, @Nullable ConnectionHooks hooks) throws SQLException {
         Server server = serversByUrl.get(FencedDatabase.url(rows.connection()));
         if (server == null || server.endsIdleTransactions()) {
             return;
@@ -69,7 +72,10 @@ final class SessionNames {
             TransactionSynchronizationManager.registerSynchronization(session);
             session.rename(name);
         } else {
-            rows.update("SET LOCAL application_name = '" + name.replaceAll("[^\\w .:/@-]", "_") + "'");
+            String sql = "SET LOCAL application_name = '" + name.replaceAll("[^\\w .:/@-]", "_") + "'";
+            if (hooks == null || !hooks.beforeNextStatement(() -> rows.update(sql))) {
+                rows.update(sql);
+            }
         }
     }
 

@@ -47,6 +47,9 @@ public enum NonPublicMember {
     /** The container keeps its closed consumers, and has no public method that makes it create new ones. */
     JMS_CONSUMERS("consumers", "org.springframework.jms.listener.SimpleMessageListenerContainer"),
 
+    /** What Spring gives to the application as the connection of its transaction. */
+    HELD_CONNECTION("currentConnection", "org.springframework.jdbc.datasource.ConnectionHolder"),
+
     MARIADB_CLIENT("currentClient", "org.mariadb.jdbc.client.impl.MultiPrimaryClient"),
 
     MARIADB_SOCKET("socket", "org.mariadb.jdbc.client.impl.StandardClient"),

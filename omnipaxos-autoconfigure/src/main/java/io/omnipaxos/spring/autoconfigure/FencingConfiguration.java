@@ -23,6 +23,7 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.TypeReference;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -37,6 +38,7 @@ import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Fenced transactions. Nothing here uses a database unless a method is fenced. */
@@ -129,6 +131,15 @@ class FencingConfiguration {
         @Override
         public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
             hints.resources().registerPattern("io/omnipaxos/spring/jdbc/*.sql");
+            for (String type : List.of(
+                    "org.springframework.jdbc.datasource.ConnectionProxy",
+                    "java.sql.Statement",
+                    "java.sql.PreparedStatement",
+                    "java.sql.CallableStatement")) {
+                if (ClassUtils.isPresent(type, classLoader)) {
+                    hints.proxies().registerJdkProxy(TypeReference.of(type));
+                }
+            }
             for (String type : PersistenceContexts.REFLECTED_TYPES) {
                 hints.reflection().registerTypeIfPresent(classLoader, type, MemberCategory.INVOKE_DECLARED_METHODS);
             }
@@ -139,6 +150,7 @@ class FencingConfiguration {
                     "org.postgresql.core.BaseConnection",
                     "org.postgresql.core.QueryExecutor",
                     "org.postgresql.PGConnection",
+                    "com.mysql.cj.jdbc.JdbcConnection",
                     "org.mariadb.jdbc.Connection",
                     "org.mariadb.jdbc.Driver",
                     "org.mariadb.jdbc.client.Context")) {

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,8 +29,14 @@ import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 
 @Tag("long")
 @Tag("gate")
@@ -94,8 +102,36 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
     }
 
     @Test
+    void jobThatCatchesADeadlockBehindALazyRouterDoesNotCommit() {
+        DataSource lazy = new LazyConnectionDataSourceProxy(new DelegatingDataSource(pool) {});
+
+        Applications.on(lazy, leadership)
+                .withBean(FakeLocks.class)
+                .withBean(Work.class)
+                .run(other -> assertThatExceptionOfType(ConcurrencyFailureException.class)
+                        .isThrownBy(() -> catchDeadlock(
+                                new JdbcTemplate(lazy),
+                                "do 0",
+                                "do 0",
+                                body -> job(
+                                        other.getBean(Fencing.class),
+                                        leadership,
+                                        tokens.get(),
+                                        "bill",
+                                        new AtomicBoolean(),
+                                        () -> {
+                                            assertThat(pool.getHikariPoolMXBean()
+                                                            .getActiveConnections())
+                                                    .isZero();
+                                            body.run();
+                                        })))
+                        .withMessageContaining("its first part"));
+
+        assertThat(amount()).isZero();
+    }
+
+    @Test
     void droppedTemporaryTableIsRefusedOnlyAfterADeadlock() {
-        assumeTrue(url().startsWith("jdbc:mariadb"), "MySQL does not count temporary tables separately");
         String create = "create temporary table gone (id int)";
 
         assertThatExceptionOfType(ConcurrencyFailureException.class)
@@ -229,23 +265,28 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
                 });
     }
 
-    /** InnoDB rolls back the transaction that has written less. */
     private void catchDeadlock(String before, String after) throws SQLException {
+        catchDeadlock(jdbc, before, after, body -> job("bill", new AtomicBoolean(), body));
+    }
+
+    /** InnoDB rolls back the transaction that has written less. */
+    private void catchDeadlock(JdbcTemplate own, String before, String after, Consumer<Runnable> job)
+            throws SQLException {
         outside.execute("create table if not exists item (id int primary key)");
         try (Connection connection = SERVER.connect()) {
             connection.setAutoCommit(false);
             JdbcTemplate other = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
             IntStream.range(0, 20).forEach(id -> other.update("insert into item values (?)", id));
-            job("bill", new AtomicBoolean(), () -> {
-                List.of(before.split(";")).forEach(jdbc::execute);
-                increment();
+            job.accept(() -> {
+                List.of(before.split(";")).forEach(own::execute);
+                own.update("update counter set amount = amount + 1");
                 CompletableFuture<Void> winner = elsewhere(() -> other.update("update counter set amount = 5"));
                 assertThatExceptionOfType(ConcurrencyFailureException.class)
-                        .isThrownBy(() -> jdbc.update("delete from item"));
+                        .isThrownBy(() -> own.update("delete from item"));
                 winner.join();
                 other.execute("rollback");
-                jdbc.execute(after);
-                increment();
+                own.execute(after);
+                own.update("update counter set amount = amount + 1");
             });
         }
     }
@@ -259,6 +300,28 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
                 .isThrownBy(() -> work.fenced(() -> {
                     throw new ArithmeticException();
                 }));
+        assertThat(taggedSessions()).isZero();
+    }
+
+    /** Unlike HikariCP's connections, this proxy unwraps to itself. */
+    @Test
+    @SuppressWarnings("serial")
+    void tagEndsWithACommitThatReturnsAWrappedConnection() {
+        DataSource lazy = new LazyConnectionDataSourceProxy(pool);
+        JdbcTransactionManager manager = new JdbcTransactionManager(lazy) {
+            @Override
+            protected void doCommit(DefaultTransactionStatus status) {
+                super.doCommit(status);
+                JdbcUtils.closeConnection(DataSourceUtils.getConnection(lazy));
+            }
+        };
+
+        Applications.withoutManager(leadership)
+                .withBean(JdbcTransactionManager.class, () -> manager)
+                .withBean(FakeLocks.class)
+                .withBean(Work.class)
+                .run(other -> other.getBean(Work.class).fenced(() -> new JdbcTemplate(lazy).execute("do 0")));
+
         assertThat(taggedSessions()).isZero();
     }
 

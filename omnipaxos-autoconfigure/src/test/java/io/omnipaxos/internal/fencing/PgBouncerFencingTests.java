@@ -91,6 +91,27 @@ class PgBouncerFencingTests {
         });
     }
 
+    @Test
+    void jobCanSetTheIsolationOfItsConnection() {
+        JdbcTemplate jdbc = new JdbcTemplate(pool);
+        run(context -> {
+            ServerTransactionContract.job(
+                    context.getBean(Fencing.class),
+                    context.getBean(FakeLeadership.class),
+                    1,
+                    "settle",
+                    new AtomicBoolean(),
+                    () -> {
+                        ServerTransactionContract.setSerializable(jdbc);
+                        assertThat(jdbc.queryForObject("show transaction_isolation", String.class))
+                                .isEqualTo("serializable");
+                        assertThat(jdbc.queryForObject("show application_name", String.class))
+                                .contains("omnipaxos:");
+                    });
+            assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+        });
+    }
+
     private void run(ContextConsumer<AssertableApplicationContext> test) {
         try (PgBouncer bouncer = new PgBouncer(SERVER, "default_pool_size = 1");
                 pool) {
