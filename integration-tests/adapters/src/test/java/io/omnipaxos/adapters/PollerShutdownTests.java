@@ -13,10 +13,12 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
+import org.springframework.integration.channel.RendezvousChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.messaging.support.GenericMessage;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** A poller feeds an aggregator, and the context stops while it receives the second message of a batch. */
@@ -44,9 +46,8 @@ class PollerShutdownTests {
         runner.run(context -> {
             duringSecondMessage(context, context::stop);
 
-            context.start();
-
             assertThat(poller(context).getMaxMessagesPerPoll()).isEqualTo(BATCH);
+            context.start();
             Applications.await()
                     .until(() -> context.getBean(Orders.class).handled.get() > BATCH);
         });
@@ -69,7 +70,26 @@ class PollerShutdownTests {
         runner.withPropertyValues("local-locks=true").run(context -> {
             duringSecondMessage(context, context::stop);
 
-            assertThat(poller(context).getMaxMessagesPerPoll()).isEqualTo(BATCH);
+            assertThat(context.getBean(Orders.class).wasInterrupted.join()).isTrue();
+        });
+    }
+
+    @Test
+    void consumerOfAQueueContinuesWhileASourceFinishes() {
+        runner.run(context -> {
+            Orders orders = context.getBean(Orders.class);
+            SourcePollingChannelAdapter poller = poller(context);
+            Applications.await().until(() -> orders.polled.get() == 2);
+            CompletableFuture<Void> closed =
+                    CompletableFuture.runAsync(context::close, task -> new Thread(task).start());
+            Applications.await().until(() -> poller.getMaxMessagesPerPoll() == 0);
+
+            for (int i = 0; i < 3; i++) {
+                assertThat(orders.mails.send(new GenericMessage<>(i), 30_000)).isTrue();
+            }
+
+            orders.secondMessage.countDown();
+            closed.join();
         });
     }
 
@@ -78,7 +98,7 @@ class PollerShutdownTests {
         SourcePollingChannelAdapter poller = poller(context);
         Applications.await().until(() -> orders.polled.get() == 2);
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(stop, task -> new Thread(task).start());
-        Applications.await().until(() -> poller.getMaxMessagesPerPoll() == 0 || !poller.isRunning());
+        Applications.await().until(() -> poller.getMaxMessagesPerPoll() == 0 || orders.wasInterrupted.isDone());
         orders.secondMessage.countDown();
         stopped.join();
     }
@@ -92,12 +112,23 @@ class PollerShutdownTests {
 
         final AtomicInteger polled = new AtomicInteger();
         final AtomicInteger handled = new AtomicInteger();
+        final RendezvousChannel mails = new RendezvousChannel();
         final CountDownLatch secondMessage = new CountDownLatch(1);
         final CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
 
         @Bean
         ThreadPoolTaskScheduler taskScheduler() {
-            return new ThreadPoolTaskScheduler();
+            ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+            scheduler.setPoolSize(2);
+            scheduler.setAcceptTasksAfterContextClose(true);
+            return scheduler;
+        }
+
+        @Bean
+        IntegrationFlow mailing() {
+            return IntegrationFlow.from(mails)
+                    .handle(message -> {}, consumer -> consumer.poller(poller -> poller.fixedDelay(10)))
+                    .get();
         }
 
         @Bean

@@ -1,11 +1,9 @@
 package io.omnipaxos.internal.adapters;
 
+import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.lock.FencedLocks;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,6 +11,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.endpoint.PollingConsumer;
+import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 
 /**
  * Lets pollers finish their current message before Spring Integration stops them with an interrupt, which would lose it. A local lock
@@ -23,44 +22,53 @@ public final class PollerDrain implements SmartLifecycle {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PollerDrain.class);
 
-    private static final int POLLER_PHASE = Integer.MAX_VALUE / 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(10);
 
+    /** One sample can fall between two polls, or before a consumer has taken the last message. */
+    private static final int IDLE_SAMPLES = 3;
+
     private final ConfigurableListableBeanFactory beans;
-
-    /** The paused pollers, each with its former number of messages per poll. */
-    private final Map<AbstractPollingEndpoint, Long> paused = new ConcurrentHashMap<>();
-
+    private final PausedPollers paused;
     private volatile boolean running;
 
-    public PollerDrain(ConfigurableListableBeanFactory beans) {
+    public PollerDrain(ConfigurableListableBeanFactory beans, PausedPollers paused) {
         this.beans = beans;
+        this.paused = paused;
     }
 
     @Override
     public void start() {
-        paused.forEach((poller, messages) -> {
-            if (poller.getMaxMessagesPerPoll() == 0) {
-                poller.setMaxMessagesPerPoll(messages);
-            }
-        });
-        paused.clear();
         running = true;
     }
 
+    /** Consumers are paused last, and only if one of them uses the registry, because a queue in memory loses what they leave in it. */
     @Override
     public void stop() {
         running = false;
-        List<Thread> threads = existing(FencedLocks.class)
-                .flatMap(locks -> RegistryThreads.of(locks).list().stream())
-                .toList();
-        if (!threads.isEmpty()) {
-            existing(AbstractPollingEndpoint.class)
-                    .filter(poller -> poller.isRunning() && poller.getPhase() == POLLER_PHASE)
-                    .forEach(this::pause);
-            awaitPolls(new ArrayList<>(threads));
+        if (registryThreads().findAny().isEmpty()) {
+            return;
         }
+        long start = System.nanoTime();
+        existing(SourcePollingChannelAdapter.class).forEach(paused::pause);
+        if (awaitPolls(start + TIMEOUT.toNanos() / 2)) {
+            existing(PollingConsumer.class).forEach(paused::pause);
+        }
+        awaitPolls(start + TIMEOUT.toNanos());
+        List<String> busy = registryThreads()
+                .filter(PollerDrain::isPolling)
+                .map(Thread::getName)
+                .toList();
+        if (!busy.isEmpty()) {
+            LOGGER.warn(
+                    "The polls on the threads {} have not finished, and can lose their messages in the shutdown."
+                            + " Use a transactional poller, or a source that redelivers",
+                    busy);
+        }
+    }
+
+    private Stream<Thread> registryThreads() {
+        return existing(FencedLocks.class).flatMap(locks -> RegistryThreads.of(locks).list().stream());
     }
 
     private <T> Stream<T> existing(Class<T> type) {
@@ -71,38 +79,32 @@ public final class PollerDrain implements SmartLifecycle {
                 .map(type::cast);
     }
 
-    /** Unlike a stop, this also ends a batch between two messages. */
-    private void pause(AbstractPollingEndpoint poller) {
-        paused.putIfAbsent(poller, poller.getMaxMessagesPerPoll());
-        poller.setMaxMessagesPerPoll(0);
-    }
-
-    private static void awaitPolls(List<Thread> threads) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    /** Returns whether any of the polls was that of a consumer. */
+    private boolean awaitPolls(long deadlineNanos) {
+        boolean sawConsumer = false;
         try {
-            do {
-                // First, because a poll that has just read its limit is not yet visible.
+            for (int idle = 0; idle < IDLE_SAMPLES && System.nanoTime() - deadlineNanos < 0; ) {
                 Thread.sleep(PAUSE.toMillis());
-                threads.removeIf(thread -> !isPolling(thread));
-            } while (!threads.isEmpty() && System.nanoTime() - deadline < 0);
+                List<Thread> busy =
+                        registryThreads().filter(PollerDrain::isPolling).toList();
+                idle = busy.isEmpty() ? idle + 1 : 0;
+                sawConsumer |= busy.stream()
+                        .anyMatch(thread -> contains(thread.getStackTrace(), PollingConsumer.class, "handleMessage"));
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        if (!threads.isEmpty()) {
-            LOGGER.warn(
-                    "The polls on the threads {} have not finished within {} seconds, and can lose their messages in the shutdown."
-                            + " Use a transactional poller, or a source that redelivers",
-                    threads.stream().map(Thread::getName).toList(),
-                    TIMEOUT.toSeconds());
-        }
+        return sawConsumer;
     }
 
-    /** A consumer that waits on its channel has no message yet. */
+    /** A consumer that waits on its channel has no message yet, and a handler that has begun the shutdown cannot finish before it. */
     private static boolean isPolling(Thread thread) {
         StackTraceElement[] stack = thread.getStackTrace();
         return contains(stack, AbstractPollingEndpoint.class, "pollForMessage")
                 && !(contains(stack, PollingConsumer.class, "receiveMessage")
-                        && thread.getState() != Thread.State.RUNNABLE);
+                        && thread.getState() != Thread.State.RUNNABLE)
+                && !thread.equals(Thread.currentThread())
+                && !ShutdownThreads.waitsForShutdown(thread);
     }
 
     private static boolean contains(StackTraceElement[] stack, Class<?> type, String method) {
@@ -118,6 +120,6 @@ public final class PollerDrain implements SmartLifecycle {
 
     @Override
     public int getPhase() {
-        return POLLER_PHASE + 1;
+        return PausedPollers.POLLER_PHASE + 1;
     }
 }

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.adapters.PausedPollers;
 import io.omnipaxos.internal.adapters.PollerDrain;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.locks.OpenLocks;
@@ -98,8 +99,15 @@ class NamesConfiguration {
 
     @Bean
     @ConditionalOnClass(name = "org.springframework.integration.endpoint.AbstractPollingEndpoint")
-    static PollerDrain omniPaxosPollerDrain(ConfigurableListableBeanFactory beanFactory) {
-        return new PollerDrain(beanFactory);
+    static PausedPollers omniPaxosPausedPollers() {
+        return new PausedPollers();
+    }
+
+    @Bean
+    @ConditionalOnClass(name = "org.springframework.integration.endpoint.AbstractPollingEndpoint")
+    static PollerDrain omniPaxosPollerDrain(
+            ConfigurableListableBeanFactory beanFactory, PausedPollers omniPaxosPausedPollers) {
+        return new PollerDrain(beanFactory, omniPaxosPausedPollers);
     }
 
     /** For auto-configurations that also work with nothing but a {@code Leadership} bean. */
