@@ -1,21 +1,24 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NativeDetector;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.util.ClassUtils;
 
 /**
  * Observes how the application uses the connection of one transaction. The first hook puts a proxy into Spring's connection holder, so
@@ -66,10 +69,12 @@ final class ConnectionHooks {
         isRemoved = true;
     }
 
-    /** An application without a pool may cast its connection to the driver's class. */
+    /** An application may cast the connection of a driver or of another pool to its class, which a proxy cannot have. */
     private boolean install() {
         Connection target = holder.getConnection();
-        if (proxy == null && !Pools.isPhysical(target) && NonPublicMember.HELD_CONNECTION.isIn(holder)) {
+        boolean isOpaque = Proxy.isProxyClass(target.getClass())
+                || target.getClass().getName().startsWith("com.zaxxer.hikari.");
+        if (proxy == null && isOpaque && NonPublicMember.HELD_CONNECTION.isIn(holder)) {
             proxy = wrap(ConnectionProxy.class, target);
             // The holder forgets its current connection when the last user has released it.
             holder.requested();
@@ -91,8 +96,13 @@ final class ConnectionHooks {
     }
 
     private <T> T wrap(Class<T> type, Object target) {
-        return type.cast(Proxy.newProxyInstance(
-                ConnectionProxy.class.getClassLoader(), new Class<?>[] {type}, new Observer(target)));
+        ClassLoader loader = ConnectionProxy.class.getClassLoader();
+        Set<Class<?>> types = new LinkedHashSet<>(Set.of(type));
+        if (Proxy.isProxyClass(target.getClass()) && !NativeDetector.inNativeImage()) {
+            types.addAll(ClassUtils.getAllInterfacesForClassAsSet(target.getClass(), loader));
+            types.removeIf(each -> !Modifier.isPublic(each.getModifiers()));
+        }
+        return type.cast(Proxy.newProxyInstance(loader, ClassUtils.toClassArray(types), new Observer(target)));
     }
 
     /** Stands in for the connection, or for one of its statements. */
@@ -110,9 +120,14 @@ final class ConnectionHooks {
                 runPending();
             }
             return switch (method.getName()) {
-                // Spring closes a released connection that does not equal the holder's.
+                case "getTargetConnection" ->
+                    target instanceof ConnectionProxy lazy ? lazy.getTargetConnection() : target;
+                // Spring closes a released connection that does not equal the holder's, even in its transaction.
                 case "equals" -> Objects.requireNonNull(arguments)[0] == self || arguments[0] == target;
-                case "getTargetConnection" -> target;
+                case "close" ->
+                    self == proxy && NonPublicMember.HELD_CONNECTION.read(holder) != self
+                            ? null
+                            : delegate(method, arguments);
                 default -> delegate(method, arguments);
             };
         }

@@ -130,7 +130,11 @@ final class FencedTransaction {
             return;
         }
         if (database().routesLate()) {
-            hooks().beforeNextStatement(() -> identifySession(null));
+            hooks().beforeNextStatement(() -> {
+                // Otherwise each of our statements would wait for an exhausted pool.
+                connection().getMetaData();
+                identifySession(null);
+            });
         } else {
             identifySession(isJoined || manager.defersWrites() ? null : hooks());
         }

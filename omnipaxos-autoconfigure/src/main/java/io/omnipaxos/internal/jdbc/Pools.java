@@ -115,11 +115,6 @@ public final class Pools {
         return connection.unwrap(Connection.class);
     }
 
-    /** Returns whether a connection has the type of a known driver. */
-    public static boolean isPhysical(Connection connection) {
-        return DRIVER_CONNECTIONS.stream().anyMatch(type -> type.isInstance(connection));
-    }
-
     /** Returns what PostgreSQL's driver takes for its server process. A pooler announces an id of its own, to route cancellations. */
     public static String announcedProcess(Connection connection) throws SQLException {
         Class<?> type = load(PG_CONNECTION);
