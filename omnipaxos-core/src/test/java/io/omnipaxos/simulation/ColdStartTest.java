@@ -54,6 +54,12 @@ class ColdStartTest {
         });
     }
 
+    /** In this scenario, the other nodes end their rounds just after the hub has announced itself. */
+    @Test
+    void hubOfAStarIsElectedAlthoughItsNeighborsHaveHigherPids() {
+        assertThat(Scenario.random(97_666_746).violation()).isNull();
+    }
+
     /** Who comes late may find others that have elected without it. */
     @Test
     @Tag("seeded")

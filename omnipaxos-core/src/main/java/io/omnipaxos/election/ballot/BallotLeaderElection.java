@@ -423,8 +423,9 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
 
     /** Whether this node, which follows itself, is followed by a quorum, or gives way to a better leader in peace. */
     private boolean canLead(Standing standing) {
-        boolean anotherLeads =
-                replies.values().stream().anyMatch(reply -> reply.leader().isAbove(own) && reply.happy());
+        // Before the first ballot, a node without a quorum would echo an announcement, and be taken for a rival.
+        boolean anotherLeads = (highestNumber() > 0 || !wasCutOff)
+                && replies.values().stream().anyMatch(reply -> reply.leader().isAbove(own) && reply.happy());
         // Who claims nothing yet and will not stand would be waited for in vain.
         boolean willLead = own.n() > 0 || standing.stands();
         return willLead && standing.able() && (led || isFollowed(standing) || anotherLeads);
