@@ -1,6 +1,8 @@
 package io.omnipaxos.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.coordination.Coordinator;
@@ -8,15 +10,17 @@ import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import io.omnipaxos.spring.scheduling.ScheduledRun;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -28,12 +32,16 @@ import net.javacrumbs.shedlock.provider.inmemory.InMemoryLockProvider;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.aop.framework.autoproxy.InfrastructureAdvisorAutoProxyCreator;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.SmartLifecycle;
@@ -43,7 +51,6 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.env.PropertiesPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -63,7 +70,6 @@ class ShedLockAdoptionTests {
     private final DataSource source =
             new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
     private LockProvider provider = new JdbcTemplateLockProvider(source);
-    private volatile Runnable beforeEachRun = () -> {};
     private ExampleNode node;
 
     ShedLockAdoptionTests() {
@@ -88,17 +94,7 @@ class ShedLockAdoptionTests {
                         "application", StringUtils.splitArrayElementsIntoProperties(properties, "=")));
         context.registerBean(DataSource.class, () -> source);
         context.registerBean(LockProvider.class, () -> provider);
-        context.registerBean("taskScheduler", ThreadPoolTaskScheduler.class, () -> new ThreadPoolTaskScheduler() {
-            @Override
-            public ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-                return super.schedule(
-                        () -> {
-                            beforeEachRun.run();
-                            task.run();
-                        },
-                        trigger);
-            }
-        });
+        context.registerBean("taskScheduler", ThreadPoolTaskScheduler.class);
         context.registerBean("jobs", jobs);
     }
 
@@ -151,8 +147,6 @@ class ShedLockAdoptionTests {
         assertThat(refused.outcome()).isEqualTo(Outcome.SKIPPED);
         assertThat(refused.error()).contains("'resolved' is held by another caller");
         assertThat(status("report:resolved").problem()).isNull();
-        assertThat(List.of(run("throttled").outcome(), run("throttled").outcome()))
-                .containsExactly(Outcome.SUCCEEDED, Outcome.SKIPPED);
         assertThat(output).doesNotContain("did not succeed");
     }
 
@@ -167,15 +161,87 @@ class ShedLockAdoptionTests {
     }
 
     @Test
-    void aTimeThatAnOldReplicaHasFinishedIsNotRepeated() {
-        beforeEachRun = () -> lock("frequent").orElseThrow().unlock();
-        start(Frequent.class, ADOPT);
+    void aLateRunDoesNotRepeatATimeThatAnOldReplicaHasFinished() {
+        // The timer fails to reach the lock, so each time is left to a late run.
+        LockProvider ofOldReplica = provider;
+        AtomicBoolean oldReplicaRuns = new AtomicBoolean(true);
+        Set<Instant> tried = ConcurrentHashMap.newKeySet();
+        provider = configuration -> {
+            if (ScheduledRun.current()
+                    .filter(run -> tried.add(run.scheduledTime()))
+                    .isEmpty()) {
+                return ofOldReplica.lock(configuration);
+            }
+            if (oldReplicaRuns.get()) {
+                ofOldReplica.lock(configuration).ifPresent(SimpleLock::unlock);
+            }
+            throw new IllegalStateException("no connection");
+        };
+        start(Late.class, ADOPT);
 
-        patiently().until(() -> ended("first").size() >= 2);
-        assertThat(ended("first")).allSatisfy(run -> assertThat(run.error()).contains("since this time was due"));
+        patiently().until(() -> status("send").totals().skipped() > 0);
+        assertThat(status("send").totals().started()).isZero();
 
-        beforeEachRun = () -> {};
+        oldReplicaRuns.set(false);
+        patiently().until(() -> ended("send").stream().anyMatch(run -> run.outcome() == Outcome.SUCCEEDED));
+    }
+
+    @Test
+    void aNodeWithoutTheNameRunsTheMethodToo() {
+        start(Frequent.class, ADOPT, "omnipaxos.names.allowed=other");
+
         patiently().until(() -> ended("first").stream().anyMatch(run -> run.outcome() == Outcome.SUCCEEDED));
+    }
+
+    @Test
+    void anExceptionThatAdviceSwallowsFailsTheRun() {
+        node = ExampleNode.leading(
+                context -> {
+                    declare(context, Ordinary.class, ADOPT, "lock.name=resolved");
+                    NameMatchMethodPointcutAdvisor quiet =
+                            new NameMatchMethodPointcutAdvisor((MethodInterceptor) call -> {
+                                try {
+                                    return call.proceed();
+                                } catch (IllegalStateException swallowed) {
+                                    return null;
+                                }
+                            });
+                    quiet.setMappedName("fail");
+                    // A singleton follows the advisors that have a bean definition, and so lies within the lock.
+                    context.getBeanFactory().registerSingleton("quiet", quiet);
+                    context.registerBean(
+                            AopConfigUtils.AUTO_PROXY_CREATOR_BEAN_NAME,
+                            InfrastructureAdvisorAutoProxyCreator.class,
+                            () -> new InfrastructureAdvisorAutoProxyCreator() {
+                                @Override
+                                protected boolean isEligibleAdvisorBean(String name) {
+                                    return true;
+                                }
+                            });
+                },
+                Locks.class);
+
+        assertThatNoException().isThrownBy(node.get(Ordinary.class)::fail);
+        assertThat(run("fail").outcome()).isEqualTo(Outcome.FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequestWithinLockAtLeastForIsRefusedUntilTheLockEnds(boolean withoutTable) {
+        start(
+                Ordinary.class,
+                ADOPT,
+                "lock.name=resolved",
+                "omnipaxos.scheduling.shedlock-rollout-complete=" + withoutTable);
+        ScheduledJobs jobs = node.get(ScheduledJobs.class);
+        Instant time = Instant.ofEpochMilli(run("throttled").claim().scheduledAt());
+
+        assertThatThrownBy(jobs.rerun("jobs.throttled", time)::join)
+                .hasMessageContaining("'throttled' is held until 2");
+        assertThatThrownBy(jobs.requestRun("jobs.throttled")::join).hasMessageContaining("'throttled' is held until 2");
+
+        new JdbcTemplate(source).update("UPDATE shedlock SET lock_until = locked_at");
+        assertThat(run("throttled").error()).contains("partner is down");
     }
 
     @Test
@@ -246,12 +312,12 @@ class ShedLockAdoptionTests {
     }
 
     @Test
-    void withoutAReadableTableOnlyALongLockAtLeastForCoversALateRun(CapturedOutput output) {
+    void withoutAReadableTableAMethodIsAdoptedAndStartupSaysHowItCanRunLate(CapturedOutput output) {
         provider = new InMemoryLockProvider();
         start(Ordinary.class, ADOPT, "lock.name=resolved");
 
-        assertThat(jobNames()).containsExactly("jobs.fail", "jobs.throttled");
-        assertThat(output).containsPattern("jobs.report stays .*shedlock-rollout-complete=true");
+        assertThat(jobNames()).hasSize(4);
+        assertThat(output).containsPattern("jobs.report:resolved .*shedlock-rollout-complete=true");
     }
 
     @Test
@@ -312,7 +378,9 @@ class ShedLockAdoptionTests {
 
         @Scheduled(cron = NEVER)
         @SchedulerLock(name = "throttled", lockAtLeastFor = "5m")
-        void throttled() {}
+        void throttled() {
+            throw new IllegalStateException("partner is down");
+        }
     }
 
     static class Frequent {
@@ -324,6 +392,13 @@ class ShedLockAdoptionTests {
         @Scheduled(cron = EVERY_SECOND)
         @SchedulerLock(name = "frequent")
         void second() {}
+    }
+
+    static class Late {
+
+        @Scheduled(cron = "*/4 * * * * *")
+        @SchedulerLock(name = "send")
+        void send() {}
     }
 
     static class Lengthy {

@@ -33,11 +33,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
@@ -60,9 +62,19 @@ public final class NodeJobs implements AutoCloseable {
     private final BulkReruns reruns;
     private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
+    private final Map<String, RequestCheck> requestChecks = new ConcurrentHashMap<>();
+
     private volatile Clock clock;
     private volatile @Nullable ForeignLeaderWatch foreignLeader;
     private long ticks;
+
+    /** Precedes an operator's request for a run. */
+    @FunctionalInterface
+    public interface RequestCheck {
+
+        /** Does not block. The result fails with the reason if the run could not start. */
+        CompletableFuture<Void> check(boolean rerun);
+    }
 
     /**
      * Starts nothing until the first job is declared.
@@ -94,6 +106,10 @@ public final class NodeJobs implements AutoCloseable {
     public static @Nullable NodeJobs in(BeanFactory beans) {
         ScheduledJobs facade = beans.getBeanProvider(ScheduledJobs.class).getIfAvailable();
         return facade == null ? null : facade.node();
+    }
+
+    public Duration gracePeriod() {
+        return environment.gracePeriod();
     }
 
     public Clock clock() {
@@ -137,6 +153,10 @@ public final class NodeJobs implements AutoCloseable {
                 request.run();
             });
         }
+    }
+
+    public void setRequestCheck(String name, RequestCheck check) {
+        requestChecks.put(name, check);
     }
 
     private Job declare(JobOptions options, Clock jobClock) {
@@ -261,6 +281,17 @@ public final class NodeJobs implements AutoCloseable {
 
     public Optional<KeyReport> keyedJob(String name) {
         return jobs.containsKey(name) ? Optional.empty() : keyed.report(name, clock);
+    }
+
+    /** Makes a request for a run, unless the job's {@link RequestCheck} refuses it. */
+    public CompletableFuture<Void> request(String name, boolean rerun, Supplier<CompletableFuture<Void>> request) {
+        RequestCheck check = requestChecks.get(name);
+        return check == null ? request.get() : check.check(rerun).thenCompose(passed -> request.get());
+    }
+
+    /** See {@link Job#owesResult}. */
+    public boolean owesResults(long startedBy) {
+        return jobs.values().stream().anyMatch(job -> job.owesResult(startedBy));
     }
 
     public BulkReruns reruns() {

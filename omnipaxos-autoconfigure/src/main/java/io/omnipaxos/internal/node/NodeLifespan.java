@@ -3,7 +3,7 @@ package io.omnipaxos.internal.node;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.internal.jobs.shedlock.AdoptionSettings;
+import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.node.AppendException;
@@ -307,14 +307,16 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
     }
 
+    /** Whether the log is written through the peers, which reach this node through its web server. */
+    public boolean needsWebServer() {
+        Managed own = managed;
+        return own == null || own.needs().logNeedsLeader();
+    }
+
     /** Whether the handover waits only for jobs that are adopted from ShedLock, and does not need the web server. */
     public boolean awaitsOnlyAdoptedJobs() {
-        Managed own = managed;
         OmniPaxosNode node = present();
-        if (stage != Stage.HANDING_OVER
-                || own == null
-                || node == null
-                || own.needs().logNeedsLeader()) {
+        if (stage != Stage.HANDING_OVER || node == null || needsWebServer()) {
             return false;
         }
         List<String> busy = coordinator.leaderships().status().stream()
@@ -323,7 +325,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
                 .toList();
         return node.runningWork().isEmpty()
                 && !busy.isEmpty()
-                && busy.stream().allMatch(name -> name.startsWith(AdoptionSettings.NAME_PREFIX));
+                && busy.stream().allMatch(name -> name.startsWith(ExternalLock.NAME_PREFIX));
     }
 
     public synchronized void handoverEnded() {

@@ -179,14 +179,18 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      * time.
      *
      * @return completes when the request is committed; fails with {@link IllegalArgumentException} for an unknown job,
-     *     {@link IllegalStateException} below feature level 2, or {@link io.omnipaxos.node.AppendException}
+     *     {@link IllegalStateException} below feature level 2 or while ShedLock would skip an adopted method, or
+     *     {@link io.omnipaxos.node.AppendException}
      */
     public CompletableFuture<Void> requestRun(String name) {
         CurrentTransaction.beforeCommit(() -> warnOfRequestInTransaction(name));
-        return operate(
+        return jobs.request(
                 name,
-                new JobCommand.RequestRun(jobs.clock().millis()),
-                jobs.keyedJob(name).isPresent() ? "asked to list its keys" : "asked to run");
+                false,
+                () -> operate(
+                        name,
+                        new JobCommand.RequestRun(jobs.clock().millis()),
+                        jobs.keyedJob(name).isPresent() ? "asked to list its keys" : "asked to run"));
     }
 
     private void warnOfRequestInTransaction(String name) {
@@ -222,11 +226,13 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      * idle, even if it is paused. Requests for the same time that arrive before it starts are merged.
      *
      * @return completes when the request is committed; fails with {@link IllegalArgumentException} for an unknown job or a time
-     *     that is not in its history, {@link IllegalStateException} if a run for the time has succeeded or is in progress, or below
-     *     feature level 3, or {@link io.omnipaxos.node.AppendException}
+     *     that is not in its history, {@link IllegalStateException} if a run for the time has succeeded or is in progress, while ShedLock
+     *     would skip an adopted method, or below feature level 3, or {@link io.omnipaxos.node.AppendException}
      */
     public CompletableFuture<Void> rerun(String name, Instant scheduledTime) {
-        return !jobs.exists(name) ? unknownJob() : new JobInterventions(environment).rerun(name, scheduledTime);
+        return !jobs.exists(name)
+                ? unknownJob()
+                : jobs.request(name, true, () -> new JobInterventions(environment).rerun(name, scheduledTime));
     }
 
     /**

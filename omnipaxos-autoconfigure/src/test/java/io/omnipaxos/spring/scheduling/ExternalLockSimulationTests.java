@@ -3,35 +3,38 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.apply.Services;
-import io.omnipaxos.internal.jobs.engine.ExternalLock;
-import io.omnipaxos.internal.jobs.engine.Schedule;
-import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.service.job.JobRecord.Totals;
+import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.spring.Share;
+import io.omnipaxos.spring.scheduling.SimulatedCluster.Started;
+import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Jobs whose method has only the lock of another library. */
+/** Jobs whose method has only the lock of another library. The timer of the first node fires first, and the second node leads. */
 class ExternalLockSimulationTests {
 
     private static final String MINUTELY = "0 * * * * *";
+    private static final Runnable FAILS = () -> {
+        throw new IllegalStateException("disk full");
+    };
 
     private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:30Z", Duration.ofMillis(100));
-    private long atLeast;
-    private long atMost = 600_000;
-    private long maxDelay = Schedule.NEVER;
-    private long takenAt = Schedule.LONG_AGO;
-    private boolean extended;
+    private final SimulatedLock lock = new SimulatedLock(cluster);
+
     private SimulatedNode first;
     private SimulatedNode second;
 
@@ -39,268 +42,367 @@ class ExternalLockSimulationTests {
         cluster.featureLevel = Services.OPERATIONS_LEVEL;
     }
 
-    private SimulatedNode node(UnaryOperator<SimulatedNode> schedule) {
-        SimulatedNode node = cluster.node();
-        ExternalLock lock = new ExternalLock(atLeast, atMost, maxDelay, takenAt, () -> extended);
-        node.options = new JobOptions(SimulatedCluster.JOB, "name", false, false, Duration.ZERO, false, false, lock);
-        cluster.inContact.add(node.pid);
-        return schedule.apply(node);
-    }
-
     private void start(UnaryOperator<SimulatedNode> schedule) {
-        first = node(schedule);
-        second = node(schedule);
-        cluster.assignName(first);
+        first = schedule.apply(lock.node());
+        second = schedule.apply(lock.node());
+        cluster.assignName(second);
         cluster.pass("2s");
     }
 
+    private void crash(SimulatedNode node) {
+        cluster.crash(node);
+        cluster.inContact.remove(node.pid);
+    }
+
+    private void restartAllAfter(String gap, String cron) {
+        crash(first);
+        crash(second);
+        cluster.pass(gap);
+        start(node -> node.cron(cron));
+    }
+
     private List<Long> nodesOfRuns() {
-        return cluster.started.stream().map(SimulatedCluster.Started::node).toList();
+        return cluster.started.stream().map(Started::node).toList();
     }
 
-    @Test
-    void aTimeThatFindsNoThreadRunsOnAnotherNode() {
-        start(node -> node.cron(MINUTELY));
-
-        first.threadBusy = true;
-        cluster.pass("40s");
-
-        assertThat(cluster.starts()).containsExactly("00:01:01");
-        assertThat(nodesOfRuns()).containsExactly(second.pid);
+    private List<Outcome> outcomes() {
+        return cluster.record().runs().stream().map(RunRecord::outcome).toList();
     }
 
-    @Test
-    void aShortPeriodThatFindsNoThreadContinuesOnAnotherNode() {
-        start(node -> node.fixedDelay(Duration.ofSeconds(5)));
-        cluster.pass("20s");
-        assertThat(cluster.resignations).isZero();
-
-        first.threadBusy = true;
-        cluster.pass("15s");
-
-        assertThat(nodesOfRuns()).endsWith(second.pid);
-    }
-
-    @Test
-    void nodesThatAreAllBusyPassTheJobOnLessAndLessOftenAndRunItOnce() {
-        start(node -> node.cron("0 1 0 * * *"));
-        first.threadBusy = true;
-        second.threadBusy = true;
-
-        cluster.pass("10m");
-        first.threadBusy = false;
-        second.threadBusy = false;
-        cluster.pass("5s");
-
-        assertThat(cluster.resignations).isBetween(10, 25);
-        assertThat(cluster.times()).containsExactly("00:01:00");
-        assertThat(cluster.record().totals().missed()).isZero();
-    }
-
-    @Test
-    void aJobReachesTheOnlyNodeThatHasAThread() {
-        start(node -> node.cron(MINUTELY));
-        SimulatedNode third = node(node -> node.cron(MINUTELY));
-        first.threadBusy = true;
-        second.threadBusy = true;
-        cluster.pass("40s");
-
-        assertThat(nodesOfRuns()).containsExactly(third.pid);
+    private static JobStatus status(SimulatedNode node) {
+        return node.jobs.find(SimulatedCluster.JOB).orElseThrow();
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aNodeThatIsRefusedTheLockLeavesTheNextTimeToAnotherOne(boolean cron) {
-        start(node -> cron ? node.cron(MINUTELY) : node.fixedDelay(Duration.ofSeconds(5)));
-        first.adviceSkips = true;
+    @ValueSource(ints = {2, 3})
+    void theWinnerRecordsACronTimeWithTwoWritesAndNoOtherNodeRepeatsIt(int level) {
+        cluster.featureLevel = level;
+        start(node -> node.cron(MINUTELY));
+        long before = cluster.appends;
         cluster.pass("2m");
 
-        assertThat(cluster.holder).isSameAs(second);
-        assertThat(cluster.resignations).isOne();
-    }
-
-    @Test
-    void aLockThatAllNodesAreRefusedMovesLessAndLessOften() {
-        start(node -> node.cron("* * * * * *"));
-        first.adviceSkips = true;
-        second.adviceSkips = true;
-        cluster.pass("10m");
-
-        assertThat(cluster.resignations).isBetween(10, 25);
-    }
-
-    @Test
-    void aRefusalWithinLockAtLeastForMovesNothing() {
-        atLeast = 150_000;
-        start(node -> node.cron(MINUTELY));
-        cluster.pass("40s");
-        first.adviceSkips = true;
-        cluster.pass("2m");
-
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:02:00");
         assertThat(cluster.record().runs())
-                .filteredOn(run -> run.outcome() == Outcome.SKIPPED)
-                .hasSize(2);
-        assertThat(cluster.resignations).isZero();
+                .extracting(run -> run.claim().node())
+                .containsExactly(first.pid, first.pid);
+        assertThat(cluster.appends - before).isEqualTo(4);
+        assertThat(first.jobs.count(SimulatedCluster.JOB, ScheduledJobs.Event.SUCCEEDED))
+                .isEqualTo(2);
+        assertThat(status(first).runs()).isEqualTo(status(second).runs());
     }
 
     @Test
-    void aRefusalDuringAnotherRunOfTheJobMovesNothing() {
-        start(node -> node.cron("0 1 0 * * *").cron("30 1 0 * * *"));
-        first.work = () -> {
-            // A second thread.
-            first.threadBusy = false;
-            first.adviceSkips = true;
-            cluster.pass("50s");
-        };
-        cluster.pass("1m");
-
-        assertThat(cluster.record().runs())
-                .extracting(RunRecord::outcome)
-                .containsExactly(Outcome.SUCCEEDED, Outcome.SKIPPED);
-        assertThat(cluster.resignations).isZero();
-    }
-
-    @Test
-    void aRunThatHasExtendedItsLockIsLeftAlone() {
-        atMost = 10_000;
-        extended = true;
+    void aTimeThatAnotherNodeRunsBetweenTheCheckAndTheLockIsNotRepeated() {
         start(node -> node.cron(MINUTELY));
-        first.work = () -> {
-            first.work = () -> {};
-            cluster.pass("3m");
+        var withLock = first.advice;
+        first.advice = method -> {
+            cluster.pass("1s");
+            withLock.accept(method);
         };
         cluster.pass("40s");
 
-        assertThat(cluster.resignations).isZero();
-        assertThat(cluster.record().totals().interrupted()).isZero();
+        assertThat(nodesOfRuns()).containsExactly(second.pid);
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 12, 0", "20, 3, 6", "86400, 1, 2"})
+    void eachNodeKeepsItsOwnPeriod(int seconds, int runsOfEach, int recorded) {
+        start(node -> node.fixedDelay(Duration.ofSeconds(seconds)));
+        cluster.pass("57s");
+
+        assertThat(nodesOfRuns())
+                .hasSize(2 * runsOfEach)
+                .filteredOn(pid -> pid == first.pid)
+                .hasSize(runsOfEach);
+        assertThat(cluster.record().totals()).isEqualTo(new Totals(recorded, 0, 0, 0));
+        assertThat(status(first).problem()).isNull();
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void aNodeWhoseScheduleStaysUnusedWarnsAfterTheTimeOfARollout(CapturedOutput output) {
-        cluster.assignName(node(node -> node.cron(MINUTELY)));
-        node(node -> node.cron("30 * * * * *"));
-        cluster.pass("9m");
-        assertThat(output).doesNotContain("has another schedule on its leader");
+    void eachNodeKeepsItsOwnSchedule() {
+        cluster.assignName(lock.node().cron(MINUTELY));
+        lock.node().cron("40 * * * * *");
+        cluster.pass("80s");
 
-        cluster.pass("15m");
-        assertThat(output).containsOnlyOnce("has another schedule on its leader");
+        assertThat(cluster.starts()).containsExactly("00:00:40", "00:01:00", "00:01:40");
+        assertThat(outcomes()).hasSize(3);
     }
 
     @Test
-    void theOnlyNodeKeepsItsToken() {
-        first = node(node -> node.cron(MINUTELY));
-        cluster.assignName(first);
+    void aBusyNodeDelaysNothingAndOnlyAJobWithoutAnyThreadIsOverdue() {
+        start(node -> node.cron(MINUTELY));
+        second.threadBusy = true;
+        cluster.pass("2m");
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:02:00");
+        assertThat(status(second).problem()).isNull();
+
         first.threadBusy = true;
+        cluster.pass("2m");
+        assertThat(status(second).problem().reason()).isEqualTo(JobProblem.Reason.SCHEDULER_BUSY);
 
-        cluster.pass("50s");
-
-        assertThat(cluster.resignations + cluster.renewals).isZero();
+        first.threadBusy = false;
+        cluster.pass("5s");
+        assertThat(cluster.times()).endsWith("00:02:00", "00:04:00");
+        assertThat(cluster.record().passedTimes())
+                .extracting(PassedTimes::reason)
+                .containsExactly(PassedTimes.Reason.SCHEDULER_BUSY);
     }
 
     @Test
-    void aPausedJobStaysOnABusyNode() {
-        start(node -> node.fixedDelay(Duration.ofSeconds(5)));
+    void aNodeThatAlwaysWinsAndAlwaysFailsLosesOnlyOneTime() {
+        start(node -> node.cron(MINUTELY));
+        first.work = FAILS;
+        cluster.pass("20m");
+
+        assertThat(nodesOfRuns())
+                .startsWith(first.pid, first.pid, second.pid)
+                .filteredOn(pid -> pid == second.pid)
+                .hasSize(19);
+    }
+
+    @Test
+    void aJobThatFailsEverywhereIsNotTriedTwiceForEachTime() {
+        start(node -> node.cron(MINUTELY));
+        first.work = FAILS;
+        second.work = FAILS;
+        cluster.pass("8m");
+
+        assertThat(nodesOfRuns()).hasSize(9).containsOnlyOnce(second.pid);
+    }
+
+    @Test
+    void theRunsDuringAnOutageOfTheLogAreRecordedAfterIt() {
+        lock.atLeast = 1000;
+        start(node -> node.cron(MINUTELY));
+        first.logAway = true;
+        second.suspend();
+        cluster.pass("3m");
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:02:00", "00:03:00");
+
+        first.logAway = false;
+        second.resume();
+        cluster.pass("10s");
+        assertThat(cluster.started).hasSize(3);
+        assertThat(outcomes()).containsOnly(Outcome.SUCCEEDED);
+        assertThat(cluster.record().totals()).isEqualTo(new Totals(3, 0, 0, 0));
+    }
+
+    @Test
+    void aTimeDuringAnOutageOfTheLockRunsLate() {
+        start(node -> node.cron(MINUTELY));
+        lock.cutOff.addAll(List.of(first, second));
+        cluster.pass("45s");
+        assertThat(status(first).problem().message()).contains("no connection");
+
+        lock.cutOff.clear();
+        cluster.pass("10s");
+        assertThat(cluster.times()).containsExactly("00:01:00");
+        assertThat(status(first).problem()).isNull();
+    }
+
+    @Test
+    void refusedTimesLeaveTheRunsInTheHistory() {
+        lock.atLeast = 1_800_000;
+        start(node -> node.cron(MINUTELY));
+        cluster.pass("20m");
+
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
+        assertThat(cluster.record().totals()).isEqualTo(new Totals(1, 0, 0, 19));
+        assertThat(status(second).problem()).isNull();
+    }
+
+    @Test
+    void aTimeThatTheLockHasRefusedDoesNotRunLate() {
+        start(node -> node.cron(MINUTELY));
+        lock.heldUntil = Instant.parse("2027-01-01T00:01:01Z").toEpochMilli();
+        cluster.pass("2m");
+
+        assertThat(cluster.times()).containsExactly("00:02:00");
+        assertThat(cluster.record().totals()).isEqualTo(new Totals(1, 0, 0, 1));
+    }
+
+    @Test
+    void aPauseStopsAllNodesButNotARequestedRun() {
+        start(node -> node.cron(MINUTELY).fixedRate(Duration.ofSeconds(5), Duration.ofSeconds(5)));
         first.jobs.pause(SimulatedCluster.JOB).join();
+        first.jobs.requestRun(SimulatedCluster.JOB).join();
+        cluster.pass("2m");
 
-        first.threadBusy = true;
+        assertThat(nodesOfRuns()).containsExactly(second.pid);
+        assertThat(cluster.record().passedTimes())
+                .extracting(PassedTimes::reason)
+                .containsExactly(PassedTimes.Reason.PAUSED);
+    }
+
+    @Test
+    void aRequestedRunWaitsForTheRunOfAnotherNode() {
+        start(node -> node.cron(MINUTELY));
+        first.work = () -> {
+            first.jobs.requestRun(SimulatedCluster.JOB).join();
+            cluster.pass("20s");
+        };
         cluster.pass("1m");
 
-        assertThat(cluster.resignations).isZero();
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:01:20");
+    }
+
+    @Test
+    void aRunCanBeCancelledFromAnotherNode() {
+        start(node -> node.cron(MINUTELY));
+        first.work = () -> {
+            second.jobs.cancel(SimulatedCluster.JOB).join();
+            cluster.pass("1s");
+        };
+        cluster.pass("40s");
+
+        assertThat(outcomes()).containsExactly(Outcome.CANCELLED);
+    }
+
+    @Test
+    void theCallsForSeveralTenantsAreOneRun() {
+        start(node -> node.cron(MINUTELY));
+        first.callsOfTimer = 3;
+        second.callsOfTimer = 3;
+        first.work = () -> first.work = FAILS;
+        cluster.pass("40s");
+
+        assertThat(nodesOfRuns()).containsExactly(first.pid, first.pid, first.pid);
+        assertThat(outcomes()).containsExactly(Outcome.FAILED);
     }
 
     @ParameterizedTest
     @CsvSource({"90000, 00:01:00 00:03:00 00:04:00", "600000, 00:01:00"})
     void theTimesAfterTheLockOfAHungRunHasExpiredRunOnAnotherNode(long atMost, String starts) {
-        this.atMost = atMost;
+        lock.atMost = atMost;
         start(node -> node.cron(MINUTELY));
         first.work = () -> cluster.pass("3m30s");
-
         cluster.pass("30s");
 
         assertThat(String.join(" ", cluster.starts())).isEqualTo(starts);
-        assertThat(cluster.record().runs().get(0).outcome()).isEqualTo(Outcome.SUCCEEDED);
+        assertThat(outcomes()).containsOnly(Outcome.SUCCEEDED);
     }
 
     @Test
-    void aRunThatOutlastsItsLockButDelaysNoTimeIsLeftAlone() {
-        atMost = 10_000;
+    void aRunHasNoTokenAndAHandoverDoesNotReportItAsInterrupted() {
         start(node -> node.cron(MINUTELY));
-        first.work = () -> cluster.pass("40s");
-
-        cluster.pass("2m");
-
-        assertThat(cluster.resignations).isZero();
-    }
-
-    @Test
-    void aRunHasNoTokenAndTheNextHolderWaitsForIt() {
-        start(node -> node.cron(MINUTELY));
-        List<Boolean> hadToken = new ArrayList<>();
+        List<Object> seen = new ArrayList<>();
         first.work = () -> {
-            hadToken.add(first.findFencingToken().isPresent());
-            cluster.assignName(second);
-            cluster.pass("90s");
+            cluster.assignName(first);
+            cluster.pass("30s");
+            seen.add(first.findFencingToken().isPresent());
+            seen.addAll(outcomes());
         };
+        cluster.pass("70s");
 
-        cluster.pass("2m40s");
-
-        assertThat(hadToken).containsExactly(false);
-        assertThat(cluster.starts()).containsExactly("00:01:00", "00:03:00");
-        assertThat(cluster.record().totals().interrupted()).isZero();
-    }
-
-    /** Each delay is the gap, or what the lock of the previous run has left of it. */
-    @ParameterizedTest
-    @CsvSource({
-        "55000, 36s, 00:01:08 00:02:03 00:03:00",
-        "30000, 36s, 00:01:08 00:02:00 00:03:00",
-        "55000, 58s, 00:01:30 00:02:00 00:03:00",
-        "90000, 36s, 00:01:08 00:02:00 00:03:00"
-    })
-    void aRunWaitsBrieflyForTheLockOfALateOne(long atLeast, String gap, String starts) {
-        this.atLeast = atLeast;
-        start(node -> node.cron(MINUTELY));
-        cluster.crash(first);
-        cluster.pass(gap);
-
-        cluster.assignName(second);
-        cluster.pass(Duration.between(cluster.now, Instant.parse("2027-01-01T00:03:30Z")));
-
-        assertThat(String.join(" ", cluster.starts())).isEqualTo(starts);
+        assertThat(seen).containsExactly(false, Outcome.RUNNING);
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
     }
 
     @Test
-    void aTimeThatTheLockMayNoLongerRefuseIsMissed() {
-        maxDelay = 8000;
+    void theLeaderReportsTheRunOfACrashedNode() {
         start(node -> node.cron(MINUTELY));
-        cluster.crash(first);
+        first.work = () -> crash(first);
         cluster.pass("40s");
 
+        assertThat(outcomes()).containsExactly(Outcome.INTERRUPTED);
+    }
+
+    @Test
+    void aLeaderThatClaimsTheTimesItselfKeepsThemUntilItIsReplaced() {
+        first = lock.node().cron(MINUTELY);
+        second = cluster.node().named().cron(MINUTELY);
         cluster.assignName(second);
+        cluster.pass("85s");
+        second.frozen = true;
+        cluster.pass("10s");
+        cluster.assignName(first);
         cluster.pass("1m");
 
-        assertThat(cluster.times()).containsExactly("00:02:00");
-        assertThat(cluster.record().totals().missed()).isOne();
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:02:00", "00:03:00");
+        assertThat(nodesOfRuns()).containsExactly(second.pid, first.pid, first.pid);
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 00:10:00, 0", "true, 00:05:00, 4", "false, 00:10:00, 0"})
-    void theTimesOfARollbackAreMissedOnlyAfterTheLockWasLastTaken(boolean cron, String lastTaken, int missed) {
-        UnaryOperator<SimulatedNode> schedule =
-                node -> cron ? node.cron(MINUTELY) : node.fixedRate(Duration.ofMinutes(1), Duration.ZERO);
-        start(schedule);
-        cluster.crash(first);
-        cluster.crash(second);
-        cluster.pass("10m");
+    @CsvSource({"30000, 60000, 00:01:10 00:02:00, 0", "55000, 60000, 00:02:00, 1", "0, 5000, 00:02:00, 1"})
+    void aTimeDuringARestartRunsLateUnlessThatCouldCostOrRepeatARun(
+            long atLeast, long maxDelay, String starts, int missed) {
+        lock.atLeast = atLeast;
+        lock.maxDelay = maxDelay;
+        start(node -> node.cron(MINUTELY));
+        restartAllAfter("36s", MINUTELY);
+        cluster.pass("1m");
 
-        takenAt = Instant.parse("2027-01-01T" + lastTaken + "Z").toEpochMilli();
-        cluster.assignName(node(node -> {
-            node.restartsPeriods = false;
-            return schedule.apply(node);
-        }));
-        cluster.pass("5s");
+        assertThat(String.join(" ", cluster.starts())).isEqualTo(starts);
+        assertThat(cluster.record().totals().missed()).isEqualTo(missed);
+    }
+
+    @Test
+    void severalTimesRunLateInTheirOrder() {
+        start(node -> node.cron("*/20 * * * * *"));
+        restartAllAfter("55s", "*/20 * * * * *");
+        cluster.pass("15s");
+
+        assertThat(cluster.times()).containsExactly("00:00:40", "00:01:00", "00:01:20", "00:01:40");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"00:10:00, 0", "00:05:00, 4"})
+    void theTimesOfARollbackAreMissedOnlyAfterTheLockWasLastTaken(String lastTaken, int missed) {
+        start(node -> node.cron(MINUTELY));
+        lock.takenAt = Instant.parse("2027-01-01T" + lastTaken + "Z").toEpochMilli();
+        restartAllAfter("10m", MINUTELY);
 
         assertThat(cluster.record().totals().missed()).isEqualTo(missed);
+    }
+
+    static LongStream seeds() {
+        return Share.seeds(100);
+    }
+
+    /** One node always has a thread and the lock's store, so under the lock alone each time would run once and on time. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("seeded")
+    void noFaultOfTheLogOrTheLeaderLosesDelaysOrRepeatsATime(long seed) {
+        Random random = new Random(seed);
+        lock.atLeast = 1000;
+        List<SimulatedNode> nodes = new ArrayList<>();
+        for (int round = 0; round < 30; round++) {
+            while (nodes.size() < 3) {
+                nodes.add(lock.node().cron("*/5 * * * * *"));
+            }
+            cluster.pass(Duration.ofSeconds(1 + random.nextInt(8)));
+            SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
+            switch (random.nextInt(6)) {
+                case 0 -> crash(nodes.remove(nodes.indexOf(node)));
+                case 1 -> node.logAway = !node.logAway;
+                case 2 -> node.faults = () -> Fault.values()[random.nextInt(Fault.values().length)];
+                case 3 -> {
+                    lock.cutOff.clear();
+                    lock.cutOff.add(node);
+                }
+                default -> cluster.assignName(node);
+            }
+            node.commitStalled();
+        }
+        for (SimulatedNode node : nodes) {
+            node.logAway = false;
+            node.faults = () -> Fault.NONE;
+            node.commitStalled();
+        }
+        lock.cutOff.clear();
+        cluster.assignName(nodes.get(0));
+        cluster.pass("20s");
+
+        long times = Duration.between(Instant.parse("2027-01-01T00:00:30Z"), cluster.now)
+                        .toSeconds()
+                / 5;
+        assertThat(cluster.times()).doesNotHaveDuplicates().hasSize((int) times).isEqualTo(cluster.starts());
+        assertThat(outcomes()).doesNotContain(Outcome.RUNNING).endsWith(Outcome.SUCCEEDED);
+        assertThat(cluster.record().runs())
+                .extracting(run -> run.claim().scheduledAt())
+                .doesNotHaveDuplicates();
+        assertThat(nodes).allSatisfy(node -> assertThat(status(node).problem()).isNull());
     }
 }

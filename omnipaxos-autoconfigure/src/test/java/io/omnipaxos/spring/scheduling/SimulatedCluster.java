@@ -39,7 +39,7 @@ final class SimulatedCluster {
     Runnable afterApply = () -> {};
     SimulatedNode holder;
     int renewals;
-    int resignations;
+    boolean nodesKnowTheirIds;
 
     /** By how much the next token of the name is above the log's index, as when one entry assigns many names. */
     int nameTokenLead;
@@ -106,19 +106,7 @@ final class SimulatedCluster {
     CompletableFuture<Boolean> resignName(SimulatedNode node) {
         return node.drain().thenApply(drained -> {
             List<SimulatedNode> candidates = candidates();
-            resignations++;
             assignName(candidates.get((candidates.indexOf(node) + 1) % candidates.size()));
-            return true;
-        });
-    }
-
-    CompletableFuture<Boolean> transferName(SimulatedNode node, long pid) {
-        return node.drain().thenApply(drained -> {
-            resignations++;
-            assignName(candidates().stream()
-                    .filter(other -> other.pid == pid)
-                    .findAny()
-                    .orElseThrow());
             return true;
         });
     }

@@ -84,6 +84,8 @@ final class SimulatedNode implements Leadership {
     boolean leavesCallsRunning;
     JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false);
     Consumer<Runnable> wrapper = Runnable::run;
+    Consumer<Runnable> advice = Runnable::run;
+    int callsOfTimer = 1;
     UnaryOperator<Launcher> launchers = UnaryOperator.identity();
     Duration drainTimeout = Duration.ofSeconds(10);
     boolean frozen;
@@ -139,7 +141,7 @@ final class SimulatedNode implements Leadership {
                 CompletableFuture.completedFuture(true),
                 cluster.tick,
                 cluster.gracePeriod,
-                new NodeDirectory(0, NAME, "", 0),
+                new NodeDirectory(cluster.nodesKnowTheirIds ? pid : 0, NAME, "", 0),
                 other -> other != pid && cluster.inContact.contains(other));
         this.jobs = new ScheduledJobs(
                 environment,
@@ -157,7 +159,6 @@ final class SimulatedNode implements Leadership {
             case "leaseState" -> leaseState((long) arguments[0]);
             case "admit" -> admit();
             case "resign" -> cluster.resignName(this);
-            case "transferTo" -> cluster.transferName(this, (long) arguments[0]);
             case "leaseRemaining" -> ownLeaseRemaining();
             default -> throw new UnsupportedOperationException(method);
         });
@@ -248,7 +249,7 @@ final class SimulatedNode implements Leadership {
     }
 
     private SimulatedNode schedule(Schedule schedule, Instant first, UnaryOperator<Instant> next) {
-        Runnable method = () -> {
+        Runnable body = () -> {
             cluster.started.add(new SimulatedCluster.Started(
                     pid, ScheduledRun.current().orElseThrow().scheduledTime(), cluster.now));
             if (leavesCallsRunning) {
@@ -257,6 +258,7 @@ final class SimulatedNode implements Leadership {
                 asMethod(work);
             }
         };
+        Runnable method = () -> advice.accept(body);
         TimerBinding timer = jobs.node()
                 .add(
                         options,
@@ -481,6 +483,9 @@ final class SimulatedNode implements Leadership {
                 due = null;
                 schedulerQueue.add(() -> {
                     try {
+                        for (int call = 1; call < callsOfTimer; call++) {
+                            new FutureTask<>(task, null).run();
+                        }
                         task.run();
                     } finally {
                         due = next.apply(fired);

@@ -183,9 +183,6 @@ public final class CronSchedule implements Schedule {
                 return new Adjustment(record.cursor(), now, null);
             }
             long last = times.latest(record.cursor(), Math.min(situation.gapEnd(), now - situation.gracePeriod() - 1));
-            if (time <= Math.min(last, context.lockTakenAt())) {
-                return pass(record, Math.min(last, context.lockTakenAt()), Reason.DISABLED, context);
-            }
             boolean ranElsewhere =
                     last <= context.runElsewhereUntil() && context.missedBecause(last) == Reason.NOT_DECLARED;
             long until = situation.mayCatchUp() && !ranElsewhere ? last - 1 : last;

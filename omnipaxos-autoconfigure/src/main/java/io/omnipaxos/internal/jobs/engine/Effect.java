@@ -21,6 +21,8 @@ public sealed interface Effect
                 Effect.Begin,
                 Effect.Stop,
                 Effect.ChangeRun,
+                Effect.Answer,
+                Effect.TryLate,
                 Notice {
 
     /** Asks for an {@link Input.Tick}. */
@@ -31,8 +33,12 @@ public sealed interface Effect
 
     // The log and the leadership
 
-    /** Answered with {@link Input.Written}. A job has one at a time. */
-    record Append(JobCommand command) implements Effect {}
+    /**
+     * Answered with {@link Input.Written}. A job has one at a time.
+     *
+     * @param hasEvents false if they do not wait for the log
+     */
+    record Append(JobCommand command, boolean hasEvents) implements Effect {}
 
     /** Appends a command whose result does not matter. */
     record Announce(JobCommand command) implements Effect {}
@@ -81,6 +87,12 @@ public sealed interface Effect
 
     /** Interrupts the run. The reason becomes its outcome. */
     record Stop(RunRef run, Outcome reason) implements Effect {}
+
+    /** Tells a run with an external lock what became of its start. It is refused if another run has had its time. */
+    record Answer(RunRef run, Input.Written start) implements Effect {}
+
+    /** Tries an external lock for a past time, if there is a thread by the deadline. Answered with {@link Input.LockTried}. */
+    record TryLate(int timer, long time, long deadline) implements Effect {}
 
     record ChangeRun(RunRef run, Action action) implements Effect {}
 

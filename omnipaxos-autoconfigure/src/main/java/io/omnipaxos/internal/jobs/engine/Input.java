@@ -50,6 +50,24 @@ public sealed interface Input {
 
     record RunChanged(RunRef run, RunStatus status) implements Input {}
 
+    // From the timers of a job with an external lock
+
+    /**
+     * An attempt has got the lock, and is a run now.
+     *
+     * @param claim its attempt is the number of the call that has got the lock
+     * @param awaitsAnswer whether it waits for an {@link Effect.Answer} before it enters the method
+     */
+    record LockTaken(RunRef run, Schedule schedule, RunRecord.Claim claim, boolean awaitsAnswer) implements Input {}
+
+    /**
+     * An attempt has ended.
+     *
+     * @param late whether it has followed an {@link Effect.TryLate}
+     * @param decided false if the time has neither run nor been refused, as when the lock's store is unavailable
+     */
+    record LockTried(int timer, long time, boolean late, boolean decided) implements Input {}
+
     // Results of effects
 
     record Admitted(RunRef run, boolean granted) implements Input {}

@@ -6,6 +6,7 @@ import io.omnipaxos.service.job.ScheduleRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Describes a job for operators. */
 final class JobAssessor {
@@ -14,6 +15,7 @@ final class JobAssessor {
     private final JobLeadership tenure;
     private final JobRuns runs;
     private final UnfinishedRuns unfinished;
+    private final @Nullable ObservedRuns observed;
     private final JobPlanner planner;
     private final OverdueRule rule;
     private final List<JobTimer> timers;
@@ -26,6 +28,7 @@ final class JobAssessor {
             JobLeadership tenure,
             JobRuns runs,
             UnfinishedRuns unfinished,
+            @Nullable ObservedRuns observed,
             JobPlanner planner,
             OverdueRule rule,
             List<JobTimer> timers) {
@@ -33,6 +36,7 @@ final class JobAssessor {
         this.tenure = tenure;
         this.runs = runs;
         this.unfinished = unfinished;
+        this.observed = observed;
         this.planner = planner;
         this.rule = rule;
         this.timers = timers;
@@ -67,7 +71,9 @@ final class JobAssessor {
         long next = Schedule.NEVER;
         for (JobTimer timer : declared) {
             ScheduleRecord schedule = record.schedule(timer.schedule().key());
-            if (schedule != null) {
+            if (observed != null && timer.schedule().isRecorded()) {
+                next = Math.min(next, timer.attempts().dueTime(latest));
+            } else if (schedule != null) {
                 next = Math.min(next, timer.schedule().expectedTime(record, schedule));
             }
         }
@@ -94,6 +100,6 @@ final class JobAssessor {
         if (added) {
             latest.sort(Comparator.comparingLong(run -> run.claim().startedAt()));
         }
-        return latest;
+        return observed == null ? latest : observed.with(latest);
     }
 }

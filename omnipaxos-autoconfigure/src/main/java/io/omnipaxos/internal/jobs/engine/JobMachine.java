@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link JobPlanner} decides which time starts next, and which are missed or skipped.
  *   <li>{@link RunStarter} and {@link JobTimer} give a run its claim and its thread, and {@link JobRuns} records its result.
  *   <li>{@link JobTimeouts} stops and abandons runs.
- *   <li>{@link ExternalLockRules} adapt a job to the lock of another library.
+ *   <li>With an {@link ExternalLock}, only requested runs are claimed. {@link ObservedRuns} records those of this node's timers,
+ *       {@link LockAttempts} accounts for the other times, and {@link LockHolders} for the runs of other nodes.
  *   <li>{@link JobSleep} decides when the next step is due, and {@link JobAssessor} describes the job for operators.
  * </ul>
  */
@@ -45,7 +46,8 @@ public final class JobMachine {
     private final JobAdoption adoption;
     private final JobTimeouts timeouts;
     private final RunStarter starter;
-    private final @Nullable ExternalLockRules external;
+    private final ObservedRuns observed;
+    private final LockHolders holders;
     private final OverdueRule overdue;
     private final JobAssessor assessor;
     private final JobSleep sleep;
@@ -70,10 +72,18 @@ public final class JobMachine {
         planner = new JobPlanner(step, policy, tenure, pauses, writer, runs, unfinished, otherLeaders, timers);
         adoption = new JobAdoption(step, policy, tenure, writer, runs, unfinished, planner, timers, past);
         starter = new RunStarter(step, policy, tenure, writer, runs, planner, adoption, timeouts);
-        ExternalLock lock = policy.externalLock();
-        external = lock == null ? null : new ExternalLockRules(step, lock, tenure, runs, timers);
+        observed = new ObservedRuns(step, writer);
+        holders = new LockHolders(step, policy, tenure);
         overdue = new OverdueRule(step, policy, tenure, writer, runs, planner, otherLeaders, past);
-        assessor = new JobAssessor(step, tenure, runs, unfinished, planner, overdue, timers);
+        assessor = new JobAssessor(
+                step,
+                tenure,
+                runs,
+                unfinished,
+                policy.externalLock() == null ? null : observed,
+                planner,
+                overdue,
+                timers);
         sleep = new JobSleep(step, policy, tenure, writer, runs, otherLeaders, planner, timers, past);
     }
 
@@ -99,6 +109,10 @@ public final class JobMachine {
             written(result);
         } else if (input instanceof Input.RunChanged changed) {
             runChanged(changed.run(), changed.status());
+        } else if (input instanceof Input.LockTaken taken) {
+            observed.lockTaken(taken);
+            observe();
+            progress();
         } else if (input instanceof Input.Admitted admitted) {
             observe();
             starter.admitted(admitted.run(), admitted.granted());
@@ -137,6 +151,12 @@ public final class JobMachine {
             planner.former().setSwitchedOff(switched.off());
         } else if (input instanceof Input.CancelUnrecorded cancel) {
             timeouts.cancelUnrecorded(cancel.startedBy());
+            observed.cancel(cancel.startedBy());
+        } else if (input instanceof Input.LockTried tried) {
+            withTimer(tried.timer(), timer -> timer.attempts().ended(tried));
+            if (tried.decided()) {
+                observed.lockResponded();
+            }
         } else if (input instanceof Input.CancelRequested cancel) {
             timeouts.cancelRequested(cancel.runs());
         } else if (input instanceof Input.SignOfLife sign) {
@@ -210,6 +230,9 @@ public final class JobMachine {
     /** A refused or failed write is retried with the next tick, and no thread or handover waits for that. */
     private void written(Input.Written result) {
         JobCommand command = writer.written(result);
+        if (observed.written(command, result)) {
+            return;
+        }
         if (command instanceof JobCommand.Start start) {
             observe();
             starter.claimWritten(start, result);
@@ -234,6 +257,11 @@ public final class JobMachine {
     }
 
     private void runChanged(RunRef ref, RunStatus status) {
+        if (ref.isObserved()) {
+            observed.changed(ref, status);
+            step.emit(WakeAt.NOW);
+            return;
+        }
         RunState state = status.state();
         ActiveRun run = runs.find(ref);
         if (state == RunState.CLAIMED || (run == null && state.isOver())) {
@@ -264,7 +292,7 @@ public final class JobMachine {
         JobRecord record = step.view().record();
         follow(record);
         timers.forEach(starter::startOwedRun);
-        if (writer.isBusy() || runs.writeReturn()) {
+        if (writer.isBusy() || runs.writeReturn() || observed.write(record)) {
             return;
         }
         // The skips of a pause can follow each other without a break, and other jobs wait for the place in the queue.
@@ -279,15 +307,16 @@ public final class JobMachine {
         if (runs.commandsBeforeResult() > 2L * timers.size() + 1 && runs.writeResult()) {
             return;
         }
-        boolean writes = writes(record);
+        boolean locked = holders.isLocked(record);
+        boolean writes = writes(record) && !(locked && record.turn().token() != tenure.token());
         if ((writes && (adoption.adopt(record) || (adoption.owns(record) && planner.adjust(record))))
                 || runs.writeResult()) {
             return;
         }
-        boolean mayStart = writes && tenure.isAdmitting() && adoption.owns(record) && timeouts.allowsRun();
+        boolean mayStart = writes && !locked && tenure.isAdmitting() && adoption.owns(record) && timeouts.allowsRun();
         for (JobTimer timer : timers) {
             JobCommand.Start start = mayStart ? planner.nextStart(timer, record) : null;
-            if (start == null || (external != null && external.holdsBack(start.claim(), record))) {
+            if (start == null) {
                 timer.nothingDue(tenure.now());
             } else if (timer.wantsClaim()) {
                 starter.claim(timer, start);
@@ -305,8 +334,10 @@ public final class JobMachine {
 
     private void follow(JobRecord record) {
         timeouts.check(record);
-        if (external != null) {
-            external.follow(record);
+        if (policy.externalLock() != null) {
+            writer.stayAheadOf(record.turn());
+            observed.follow(record);
+            holders.follow(record);
         }
         unfinished.follow(record);
         adoption.follow(record);
@@ -346,6 +377,29 @@ public final class JobMachine {
         return read(view, () -> unfinished.living(view.record()));
     }
 
+    /** Whether this node's timer may try the external lock for a time. */
+    public boolean mayTry(View view, Schedule schedule, long time) {
+        return !view.record().paused()
+                && (!(schedule instanceof CronSchedule)
+                        || read(
+                                view,
+                                () -> observed.runsFor(time, view.record())
+                                        .findAny()
+                                        .isEmpty()));
+    }
+
+    /** Whether a leader that does not expect the runs of other nodes' timers starts the times of a schedule. */
+    public boolean isLeftToLeader(View view, Schedule schedule) {
+        return schedule instanceof CronSchedule
+                && view.record().schedule(schedule.key()) != null
+                && read(view, () -> observed.isLeftToLeader(view.record()));
+    }
+
+    /** Whether the log expects the result of a run with the external lock that started by a time. */
+    public boolean owesResult(long startedBy) {
+        return observed.owesResult(startedBy);
+    }
+
     private <T> T read(View view, Supplier<T> query) {
         step.begin(view);
         T result = query.get();
@@ -361,12 +415,15 @@ public final class JobMachine {
 
     /** Whether {@link Input.CancelUnrecorded} concerns any run. */
     public boolean hasUnrecordedRun(Instant startedBy) {
-        return !timeouts.unrecorded(startedBy).isEmpty();
+        return !timeouts.unrecorded(startedBy).isEmpty()
+                || !observed.running(startedBy).isEmpty();
     }
 
     /** The runs that a later effect can concern. */
     public Set<RunRef> knownRuns() {
-        return runs.known();
+        Set<RunRef> known = runs.known();
+        known.addAll(observed.running(Instant.MAX));
+        return known;
     }
 
     /** Whether a later effect or assessment can concern a timer. */

@@ -100,6 +100,9 @@ final class JobPlanner {
         Stream<Declared> own = timers.stream()
                 .filter(this::isRecorded)
                 .map(timer -> timer.declare(record, situation(timer, record), tenure.isColdStart()));
+        if (policy.externalLock() != null) {
+            own = Stream.concat(own, Stream.of(new Declared(ExternalLock.ANY_TIMER, false, 0, false)));
+        }
         return Stream.concat(own, former.declare(record).stream())
                 .map(schedule -> policy.isKey() ? declareForKey(schedule, record) : schedule)
                 .toList();
@@ -147,8 +150,10 @@ final class JobPlanner {
             if (schedule == null || timer.hasUnstarted()) {
                 continue;
             }
-            Adjustment adjustment =
-                    timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
+            ExternalLock lock = policy.externalLock();
+            Adjustment adjustment = lock != null
+                    ? timer.attempts().account(schedule, context(record, schedule), tenure, lock, policy.gracePeriod())
+                    : timer.schedule().adjustment(schedule, situation(timer, record), context(record, schedule));
             if (adjustment != null && !(awaitsClaim && yieldsToClaim(timer, record, schedule, adjustment))) {
                 // During a run, a slow write delays no claim.
                 boolean delaysClaim = recordsDelay(record, schedule, adjustment) && !timer.isOccupied();
@@ -235,7 +240,6 @@ final class JobPlanner {
     }
 
     private Schedule.Context context(JobRecord record, ScheduleRecord schedule) {
-        ExternalLock lock = policy.externalLock();
         return new Schedule.Context(
                 record,
                 () -> sharedTimes(record, schedule.key()),
@@ -244,8 +248,7 @@ final class JobPlanner {
                 // The first start of a batch can follow the time, or its last deferral, by a part of the grace period.
                 () -> step.view().lastStartBefore(tenure.gapEnd() - policy.gracePeriod() / 2),
                 step.view().lastKeyStart(tenure.pid()),
-                policy.lockedElsewhere() ? otherLeaders.unservedUntil() : Schedule.LONG_AGO,
-                lock == null ? Schedule.LONG_AGO : lock.takenAt());
+                policy.lockedElsewhere() ? otherLeaders.unservedUntil() : Schedule.LONG_AGO);
     }
 
     private SharedTimes sharedTimes(JobRecord record, String key) {
@@ -297,7 +300,7 @@ final class JobPlanner {
             }
         }
         ScheduleRecord schedule = record.schedule(timer.schedule().key());
-        Due due = schedule == null || record.paused()
+        Due due = schedule == null || record.paused() || policy.externalLock() != null
                 ? null
                 : timer.schedule().due(record, schedule, situation(timer, record));
         return schedule == null || due == null

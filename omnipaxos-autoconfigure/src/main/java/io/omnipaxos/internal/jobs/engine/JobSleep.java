@@ -36,6 +36,9 @@ final class JobSleep {
     private final List<JobTimer> timers;
     private final long queuedMillis;
 
+    /** The times of a job with an external lock are not due by its record. */
+    private final boolean polls;
+
     private long expectedAt;
     private long behindSince;
 
@@ -57,6 +60,7 @@ final class JobSleep {
         this.otherLeaders = otherLeaders;
         this.planner = planner;
         this.timers = timers;
+        this.polls = policy.externalLock() != null;
         this.queuedMillis =
                 Math.max(WAIT_MILLIS, Math.min(SWEEP_MILLIS, policy.gracePeriod() / QUEUED_STEPS_PER_GRACE_PERIOD));
         this.expectedAt = past.expectedAt;
@@ -81,7 +85,8 @@ final class JobSleep {
     long plan(JobRecord record, boolean inTransition) {
         long now = tenure.now();
         boolean active = runs.hasWork() || tenure.isDraining() || (inTransition && !writer.isBusy());
-        boolean waiting = writer.isBusy() || timers.isEmpty() || otherLeaders.isComparing() || !hasKnownLeader();
+        boolean waiting =
+                polls || writer.isBusy() || timers.isEmpty() || otherLeaders.isComparing() || !hasKnownLeader();
         boolean queued = false;
         long due = Schedule.NEVER;
         for (JobTimer timer : timers) {

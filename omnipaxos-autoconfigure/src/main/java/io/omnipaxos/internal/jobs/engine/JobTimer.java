@@ -34,11 +34,11 @@ final class JobTimer {
     private final TimerSpec spec;
     private final long registeredAt;
     private final PreviousRuns previousRuns = new PreviousRuns();
+    private @Nullable LockAttempts attempts;
     private boolean cancelled;
 
     private Phase phase = Phase.IDLE;
     private long readyThread;
-    private long requestedAt = Schedule.NEVER;
 
     /** The run that is claimed and has no thread yet. */
     private @Nullable ActiveRun unstarted;
@@ -99,6 +99,14 @@ final class JobTimer {
         return spec.schedule();
     }
 
+    /** Only for a job with an {@link ExternalLock}. */
+    LockAttempts attempts() {
+        if (attempts == null) {
+            attempts = new LockAttempts(step, id, schedule(), registeredAt);
+        }
+        return attempts;
+    }
+
     void cancel() {
         cancelled = true;
     }
@@ -150,22 +158,6 @@ final class JobTimer {
         return phase == Phase.REQUESTED || phase == Phase.AHEAD;
     }
 
-    /**
-     * Returns since when a run has been due without a thread, or a time in the future. Spring's timer starts the runs without a record,
-     * and does not fire without a thread.
-     */
-    long waitsForThreadSince(long leadsSince) {
-        if (isQueued()) {
-            return requestedAt;
-        }
-        if (schedule() instanceof PeriodicSchedule periodic && !periodic.isRecorded() && occupants.isEmpty()) {
-            long first = registeredAt + OverdueRule.millis(periodic.initialDelay());
-            return Math.max(
-                    first, Math.max(vacatedAt, leadsSince) + periodic.period().toMillis());
-        }
-        return Schedule.NEVER;
-    }
-
     /** Whether it needs every tick. */
     boolean isActive() {
         return phase == Phase.READY
@@ -180,7 +172,6 @@ final class JobTimer {
     void requestThread(long due, boolean mayClaimAhead) {
         if (phase == Phase.IDLE || phase == Phase.PLACED) {
             phase = Phase.REQUESTED;
-            requestedAt = step.view().now();
             step.emit(new Effect.RequestThread(id, due, mayClaimAhead));
         }
     }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** Appends the commands of one job, one at a time, so that each is based on the result of the last. */
 final class JobWriter {
 
+    private static final int SHARED_TURNS = 1000;
+
     private final Step step;
     private long sequence;
     private @Nullable JobCommand pending;
@@ -39,6 +41,11 @@ final class JobWriter {
         return new Turn(token, ++sequence);
     }
 
+    /** For a record to which all nodes write. Each of them takes the next turn, which must not be one of this leader. */
+    void stayAheadOf(Turn shared) {
+        sequence = Math.max(sequence, shared.sequence() + SHARED_TURNS);
+    }
+
     long sequence() {
         return sequence;
     }
@@ -55,6 +62,12 @@ final class JobWriter {
         send();
     }
 
+    /** Writes the command of a run that publishes its events itself. */
+    void writeObserved(JobCommand command) {
+        reserve(command);
+        step.emit(new Effect.Append(command, false));
+    }
+
     /** Keeps other commands back until this one is sent or dropped. */
     void reserve(JobCommand command) {
         pending = command;
@@ -62,7 +75,7 @@ final class JobWriter {
     }
 
     void send() {
-        step.emit(new Effect.Append(Objects.requireNonNull(pending)));
+        step.emit(new Effect.Append(Objects.requireNonNull(pending), true));
     }
 
     void drop() {

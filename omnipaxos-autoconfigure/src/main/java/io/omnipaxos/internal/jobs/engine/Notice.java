@@ -59,15 +59,6 @@ public sealed interface Notice extends Effect {
 
     record SwitchedOffOnLeader() implements Notice {}
 
-    record OtherScheduleOnLeader() implements Notice {}
-
-    /**
-     * The job's name goes to another node, because this one cannot start its next time.
-     *
-     * @param lockExpired whether a run has outlasted its {@link ExternalLock}; otherwise this node had no thread, or was refused the lock
-     */
-    record OfferedToOtherNode(boolean lockExpired) implements Notice {}
-
     record ZonesDiffer(String own, String other) implements Notice {}
 
     /** The step has failed, and is repeated with the next tick. */

@@ -33,8 +33,6 @@ final class OtherLeaders {
     private long unservedUntil = NEVER;
     private long switchedOffSince = NEVER;
     private boolean warnedOfSwitch;
-    private long differsSince = NEVER;
-    private boolean warnedOfSchedule;
     private long comparedToken;
     private boolean warnedOfZone;
 
@@ -90,25 +88,11 @@ final class OtherLeaders {
             step.emit(new Notice.SwitchedOffOnLeader());
         }
         warnedOfSwitch = disagrees;
-        compareSchedules(adopted && !warnedOfSchedule && policy.externalLock() != null, record, now);
     }
 
-    /** Under an external lock alone, each node would run its own times. */
-    private void compareSchedules(boolean matters, JobRecord record, long now) {
-        boolean differs = matters
-                && timers.stream()
-                        .map(JobTimer::schedule)
-                        .anyMatch(own -> own.isRecorded() && record.schedule(own.key()) == null);
-        differsSince = differs ? Math.min(differsSince, now) : NEVER;
-        if (now - differsSince >= ROLLOUT_MILLIS) {
-            warnedOfSchedule = true;
-            step.emit(new Notice.OtherScheduleOnLeader());
-        }
-    }
-
-    /** Whether the leader lacks the job, has switched it off or has another schedule, so that the time since then matters. */
+    /** Whether the leader lacks the job or has switched it off, so that the time since then matters. */
     boolean isComparing() {
-        return lackedSince != NEVER || switchedOffSince != NEVER || differsSince != NEVER;
+        return lackedSince != NEVER || switchedOffSince != NEVER;
     }
 
     /** Until when this node has seen a leader, possibly itself, that lacked the job. */

@@ -83,8 +83,10 @@ final class OverdueRule {
     Delay apply(JobRecord record, List<RunRecord> latest, List<JobTimer> timers, Assessment.@Nullable Wait wait) {
         long now = step.view().now();
         Leader leader = step.view().leader();
-        boolean adopted =
-                leader != null && (tenure.isAdmitting() || wait != null || otherLeaders.hasAdopted(leader, record));
+        boolean observed = policy.externalLock() != null;
+        boolean adopted = observed
+                || (leader != null
+                        && (tenure.isAdmitting() || wait != null || otherLeaders.hasAdopted(leader, record)));
         boolean trusted = leader != null
                 && !servesHere(record)
                 && (adopted || !step.view().adoptsAllJobs());
@@ -93,7 +95,11 @@ final class OverdueRule {
             waitingSince = Schedule.NEVER;
             return null;
         }
-        long pid = leader == null ? 0 : leader.pid();
+        long pid = latest.stream()
+                .filter(run -> observed && run.isRunning())
+                .mapToLong(run -> run.claim().node())
+                .findFirst()
+                .orElse(leader == null ? 0 : leader.pid());
         if (wait != null && !wait.alive()) {
             waitingSince = Schedule.NEVER;
             return delay(Cause.WAITING_FOR_NODE, wait.claim().startedAt(), timers.get(0), pid);
@@ -134,7 +140,7 @@ final class OverdueRule {
         JobTimer oldest = timers.get(0);
         long due = Schedule.NEVER;
         for (JobTimer timer : timers) {
-            long time = dueTime(timer.schedule(), record, lastEnd);
+            long time = observed ? timer.attempts().dueTime(latest) : dueTime(timer.schedule(), record, lastEnd);
             if (time < due) {
                 due = time;
                 oldest = timer;
@@ -147,7 +153,9 @@ final class OverdueRule {
             return null;
         }
         Cause reason;
-        if (leader == null) {
+        if (observed) {
+            reason = Cause.SCHEDULER_BUSY;
+        } else if (leader == null) {
             reason = Cause.NO_LEADER;
         } else if (servesHere(record) && runs.abandoned().size() >= JobTimeouts.MAX_ABANDONED) {
             reason = Cause.ABANDONED_RUNS;
@@ -221,7 +229,7 @@ final class OverdueRule {
     }
 
     /** Returns -1 if no run has succeeded. */
-    private static long longestSuccess(List<RunRecord> runs) {
+    static long longestSuccess(List<RunRecord> runs) {
         return runs.stream()
                 .filter(run -> run.outcome() == RunRecord.Outcome.SUCCEEDED)
                 .mapToLong(RunRecord::durationMillis)
@@ -262,7 +270,7 @@ final class OverdueRule {
                 : timeAfter(schedule, Math.max(Math.max(lastEnd, planner.pausedUntil()), since));
     }
 
-    private static long timeAfter(Schedule schedule, long time) {
+    static long timeAfter(Schedule schedule, long time) {
         return schedule instanceof PeriodicSchedule periodic
                 ? time + millis(periodic.period())
                 : schedule.nextTime(new ScheduleRecord(schedule.key(), true, time, 0, new StartedTimes(List.of())));

@@ -127,9 +127,6 @@ public record PeriodicSchedule(
             until = Math.min(until, context.pausedUntil());
         } else if (first <= situation.busyUntil() || situation.draining()) {
             reason = Reason.PREVIOUS_RUN;
-        } else if (first <= context.lockTakenAt()) {
-            reason = Reason.DISABLED;
-            until = Math.min(until, context.lockTakenAt());
         } else if (first <= situation.gapEnd() && !waitsForFirstThread(first, situation, context)) {
             reason = context.missedBecause(first);
             until = context.sameReasonUntil(first, until);

@@ -18,6 +18,15 @@ public final class RunRef {
         this.previousCursor = previousCursor;
     }
 
+    /** Creates the reference to a run that has an {@link ExternalLock} in place of a token and a claim in the log. */
+    public static RunRef observed(int timer, Claim claim) {
+        return new RunRef(timer, new Turn(0, 0), claim, 0);
+    }
+
+    boolean isObserved() {
+        return id.token() == 0;
+    }
+
     public int timer() {
         return timer;
     }

@@ -91,7 +91,6 @@ public sealed interface Schedule permits CronSchedule, InstantSchedule, Periodic
      * @param batchUntil until when other keys of the same job were started before the gap
      * @param lastKeyStart when this node last started any key of the same job
      * @param runElsewhereUntil until when nodes without the job may have run the method under another lock
-     * @param lockTakenAt see {@link ExternalLock#takenAt}. The times until then were not missed, although the job has not run
      */
     record Context(
             JobRecord job,
@@ -100,8 +99,7 @@ public sealed interface Schedule permits CronSchedule, InstantSchedule, Periodic
             long pausedUntil,
             LongSupplier batchUntil,
             long lastKeyStart,
-            long runElsewhereUntil,
-            long lockTakenAt) {
+            long runElsewhereUntil) {
 
         Reason missedBecause(long time) {
             return time <= undeclaredUntil.getAsLong() ? Reason.NOT_DECLARED : Reason.NO_LEADER;

@@ -232,7 +232,7 @@ final class UnfinishedRuns {
     private boolean mayBeAlive(RunRecord run, long now) {
         if (!run.isRunning()
                 || run.cancelRequested()
-                || hasLostLock(run)
+                || policy.externalLock() != null
                 || (run.id().token() == tenure.token() && run.claim().node() == tenure.pid())) {
             return false;
         }

@@ -68,10 +68,10 @@ public interface View {
     /** Whether ending the token now would disturb no running work. */
     boolean isLeadershipIdle();
 
-    /** Whether another node would take the job's name. Its cost grows with the number of names. */
-    boolean hasOtherCandidate();
-
     // The cluster
+
+    /** The id of this node. */
+    long pid();
 
     /** The name of this node. */
     String host();
@@ -88,6 +88,9 @@ public interface View {
 
     /** Whether another node responds at present. */
     boolean isInContact(long pid);
+
+    /** Whether this or another node responds, and has not been restarted since a time. */
+    boolean isAliveSince(long pid, long time);
 
     // The keyed job of a key
 

@@ -261,7 +261,8 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
                     declaration.options().name(),
                     describe(target));
         }
-        if (task instanceof IntervalTask && schedule.isRecorded() && threads.wrapsOnlyPeriodicTasks()) {
+        boolean keepsTimer = !schedule.isRecorded() || declaration.options().externalLock() != null;
+        if (task instanceof IntervalTask && !keepsTimer && threads.wrapsOnlyPeriodicTasks()) {
             LOGGER.warn(
                     "The scheduler {} overrides the scheduling of periodic tasks, which does not apply to the job {}."
                             + " Override schedule(Runnable, Trigger) in the same way",
@@ -281,7 +282,7 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
             return new Timer(binding, scheduler, task.getRunnable());
         }
         ScheduledExecutorService own = jobs.timer();
-        if (own == null || !schedule.isRecorded() || threads.runsNothing()) {
+        if (own == null || keepsTimer || threads.runsNothing()) {
             return new Timer(binding, scheduler, launcher.inPlaceOfTask(binding::fire));
         }
         launcher.startThread();

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.report;
 
 import io.omnipaxos.internal.jobs.engine.Assessment;
+import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.RunError;
@@ -74,7 +75,8 @@ public final class JobReport {
                 ? job.schedules()
                 : record.schedules().stream()
                         .map(ScheduleRecord::key)
-                        .filter(key -> !key.isEmpty() && !DaylightSaving.isMarker(key))
+                        .filter(key ->
+                                !key.isEmpty() && !DaylightSaving.isMarker(key) && !key.equals(ExternalLock.ANY_TIMER))
                         .toList();
         Instant runningSince = job.runs().stream()
                 .filter(RunRecord::isRunning)

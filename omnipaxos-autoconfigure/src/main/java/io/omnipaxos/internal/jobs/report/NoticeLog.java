@@ -112,24 +112,10 @@ final class NoticeLog {
                     job.name(),
                     renewal.above(),
                     renewal.token());
-        } else if (notice instanceof Notice.OfferedToOtherNode offer) {
-            if (offer.lockExpired()) {
-                log.warn(
-                        "The job {} moves to another node, because its run has outlasted lockAtMostFor. The next run may overlap it."
-                                + " If the run is not hung, increase lockAtMostFor",
-                        job.name());
-            } else {
-                log.debug("The job {} moves to another node, because it got no thread or no lock here", job.name());
-            }
         } else if (notice instanceof Notice.SwitchedOffOnLeader) {
             log.warn(
                     "The job {} is switched off on its leader, but not on this node, so its times are skipped. Use the same cron"
                             + " expression on all nodes, or give the job a name of its own with @LeaderOnly(name = \"...\")",
-                    job.name());
-        } else if (notice instanceof Notice.OtherScheduleOnLeader) {
-            log.warn(
-                    "The job {} has another schedule on its leader, so the times of this node do not run. Use the same schedule on"
-                            + " all nodes, or a placeholder that gives each schedule its own lock name",
                     job.name());
         } else if (notice instanceof Notice.ZonesDiffer zones) {
             log.warn(

@@ -88,6 +88,13 @@ public final class Job {
         });
     }
 
+    void submit(Run run, Input.LockTaken taken) {
+        submit(current -> {
+            current.effects().follow(taken.run(), run);
+            return taken;
+        });
+    }
+
     /** Describing a failure calls the application, so the status is read without the lock. If it is outdated by then, a newer one follows. */
     void changed(RunRef ref, Run run) {
         long version = run.version();
@@ -228,7 +235,7 @@ public final class Job {
     // Queries
 
     @SuppressWarnings("try")
-    private synchronized <T> T read(BiFunction<JobMachine, View, T> query) {
+    synchronized <T> T read(BiFunction<JobMachine, View, T> query) {
         try (Admission.Scope independent = WorkContext.empty().bind()) {
             Active current = active == null ? activate() : active;
             T result = query.apply(current.machine(), new JobView(this, current.effects(), Job::record));
@@ -255,6 +262,11 @@ public final class Job {
         if (!List.of().equals(heard.get())) {
             submit(current -> null);
         }
+    }
+
+    /** See {@link JobMachine#owesResult}. */
+    public boolean owesResult(long startedBy) {
+        return read((machine, view) -> machine.owesResult(startedBy));
     }
 
     /** See {@link JobMachine#isDrained}. */

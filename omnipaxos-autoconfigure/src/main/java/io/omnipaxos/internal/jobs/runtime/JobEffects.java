@@ -67,7 +67,7 @@ final class JobEffects {
         } else if (effect instanceof Notice notice) {
             ticker.observer().notice(job, notice, this::run);
         } else if (effect instanceof Effect.Append append) {
-            append(append.command());
+            append(append.command(), append.hasEvents());
         } else if (effect instanceof Effect.Announce announce) {
             CompletableFuture<Boolean> unused = environment.append(job.name(), announce.command());
         } else if (effect instanceof Effect.ReadLog read) {
@@ -98,6 +98,11 @@ final class JobEffects {
             environment.execute(() -> run.stop(stop.reason()));
         } else if (effect instanceof Effect.ChangeRun change) {
             change(run(change.run()), change.action());
+        } else if (effect instanceof Effect.Answer answer) {
+            ((LockAttempt) run(answer.run()).work()).answer(answer.start());
+        } else if (effect instanceof Effect.TryLate late) {
+            environment.execute(() ->
+                    withTimer(late.timer(), timer -> timer.observed().tryLate(late.time(), late.deadline())));
         } else {
             throw new IllegalArgumentException("Unhandled effect: " + effect);
         }
@@ -112,9 +117,10 @@ final class JobEffects {
 
     // The log and the leadership
 
-    private void append(JobCommand command) {
+    private void append(JobCommand command, boolean hasEvents) {
         AppendPace.Append began = ticker.pace().began();
-        CompletableFuture<Boolean> unused = started(() -> environment.append(job.name(), command))
+        CompletableFuture<Boolean> unused = started(() ->
+                        hasEvents ? environment.append(job.name(), command) : environment.send(job.name(), command))
                 .whenComplete((accepted, failure) -> {
                     ticker.pace().ended(began, failure == null);
                     if (failure != null) {
@@ -148,13 +154,6 @@ final class JobEffects {
     }
 
     private CompletableFuture<Boolean> renew(Effect.RenewToken renewal) {
-        // By load alone, two busy nodes could pass the job to each other while a third one is idle.
-        long next = renewal.elsewhere() && job.policy().externalLock() != null
-                ? ticker.nextCandidate(job.scope().leadershipName())
-                : 0;
-        if (next != 0) {
-            return job.leadership().transferTo(next);
-        }
         AdmittedWork known = work();
         return known == null || renewal.elsewhere()
                 ? job.leadership().resign()

@@ -88,7 +88,8 @@ public record JobEnvironment(
                 .thenCompose(entered -> send(job, command).whenComplete((accepted, failure) -> window.leave(failure)));
     }
 
-    private CompletableFuture<Boolean> send(String job, JobCommand command) {
+    /** Appends without events. */
+    CompletableFuture<Boolean> send(String job, JobCommand command) {
         return CompletableFuture.completedFuture(command)
                 .thenComposeAsync(next -> JobService.append(log, job, next), thread);
     }

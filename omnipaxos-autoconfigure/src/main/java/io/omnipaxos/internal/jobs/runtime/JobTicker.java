@@ -8,7 +8,6 @@ import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
-import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -44,6 +43,7 @@ public final class JobTicker {
     private final Supplier<Leaderships> names;
     private final AtomicBoolean watchesNames = new AtomicBoolean();
     private final AppendPace pace;
+    private final LogPatience patience;
     private final LiveTokens liveTokens;
     private final JobObserver observer;
     private final Map<String, Job> jobs = new ConcurrentHashMap<>();
@@ -103,6 +103,7 @@ public final class JobTicker {
         this.pace = new AppendPace(environment.thread()::nanos);
         this.liveTokens = new LiveTokens(resolver, environment.records(), environment.thread()::nanos);
         this.environment = environment;
+        this.patience = new LogPatience(environment);
         this.backlog = new Backlog(environment.window());
         environment.records().addListener(this::wakeJob, this::wakeAll);
         environment.records().addCommandListener((name, command) -> {
@@ -196,15 +197,8 @@ public final class JobTicker {
         return liveTokens;
     }
 
-    /** Returns the candidate that follows the holder of a name in the order of their ids, or 0 if there is no other one. */
-    long nextCandidate(String name) {
-        for (NameStatus status : names.get().status()) {
-            List<Long> candidates = status.candidates();
-            if (status.name().equals(name) && status.holder() != null && candidates.size() > 1) {
-                return candidates.get((candidates.indexOf(status.holder()) + 1) % candidates.size());
-            }
-        }
-        return 0;
+    LogPatience patience() {
+        return patience;
     }
 
     AppendPace pace() {

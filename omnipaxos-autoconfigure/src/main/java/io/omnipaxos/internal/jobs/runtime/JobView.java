@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.directory.NodeInfo;
 import io.omnipaxos.internal.jobs.engine.View;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.token.AdmittedWork;
@@ -113,8 +114,8 @@ final class JobView implements View {
     }
 
     @Override
-    public boolean hasOtherCandidate() {
-        return job.ticker().nextCandidate(job.scope().leadershipName()) != 0;
+    public long pid() {
+        return environment.directory().self().pid();
     }
 
     @Override
@@ -135,6 +136,17 @@ final class JobView implements View {
     @Override
     public boolean isInContact(long pid) {
         return environment.inContact().test(pid);
+    }
+
+    @Override
+    public boolean isAliveSince(long pid, long time) {
+        return (pid == pid() || isInContact(pid))
+                && environment
+                        .directory()
+                        .find(pid)
+                        .map(NodeInfo::startedAt)
+                        .filter(start -> start.toEpochMilli() > time)
+                        .isEmpty();
     }
 
     @Override

@@ -327,6 +327,10 @@ public final class Run {
         return identity.id();
     }
 
+    JobWork work() {
+        return work;
+    }
+
     Claim claim() {
         return identity.claim();
     }

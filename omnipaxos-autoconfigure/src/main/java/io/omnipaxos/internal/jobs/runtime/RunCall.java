@@ -5,7 +5,6 @@ import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.NotLeaderException;
-import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.spring.guard.CallObserver;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.lang.reflect.Method;
@@ -279,8 +278,9 @@ public final class RunCall implements CallObserver, JobRun {
 
     // For the lock of another library
 
-    public Claim claim() {
-        return run.claim();
+    /** Returns null if an operator has requested the run. */
+    public @Nullable LockAttempt lockAttempt() {
+        return work instanceof LockAttempt own ? own : null;
     }
 
     /** Whether any call of the run has entered the method. */

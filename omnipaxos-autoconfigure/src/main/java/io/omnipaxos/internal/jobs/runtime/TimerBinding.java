@@ -5,6 +5,7 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +31,7 @@ public final class TimerBinding {
     private final Job job;
     private final int id;
     private final JobTask task;
+    private final @Nullable ObservedTimer observed;
     private volatile @Nullable Future<?> springTimer;
     private volatile boolean cancelled;
 
@@ -57,6 +59,7 @@ public final class TimerBinding {
         this.job = job;
         this.id = id;
         this.task = task;
+        this.observed = job.policy().externalLock() == null ? null : new ObservedTimer(job, this);
     }
 
     int id() {
@@ -65,6 +68,10 @@ public final class TimerBinding {
 
     JobTask task() {
         return task;
+    }
+
+    ObservedTimer observed() {
+        return Objects.requireNonNull(observed);
     }
 
     StartQueue queue() {
@@ -97,6 +104,10 @@ public final class TimerBinding {
     /** Called by Spring's timer in place of the method. */
     @SuppressWarnings("try")
     public void fire() {
+        if (observed != null) {
+            observed.fire();
+            return;
+        }
         job.pollTimers();
         if (task.spec().schedule().isRecorded()) {
             job.submit(this, new Input.TimerFired(id, Input.NO_THREAD));

@@ -1,13 +1,18 @@
 package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.leadership.Admission;
+import org.jspecify.annotations.Nullable;
 
-/** Makes a handover wait for work that does not depend on the leadership. That work has no token, and is never interrupted. */
-record UnboundAdmission(Admission admission) implements Admission {
+/**
+ * Admits work that does not depend on the leadership. That work has no token, and is never interrupted.
+ *
+ * @param admission makes a handover wait for the work, unless it is null
+ */
+record UnboundAdmission(@Nullable Admission admission) implements Admission {
 
     @Override
     public long fencingToken() {
-        return admission.fencingToken();
+        return admission == null ? 0 : admission.fencingToken();
     }
 
     @Override
@@ -17,6 +22,8 @@ record UnboundAdmission(Admission admission) implements Admission {
 
     @Override
     public void close() {
-        admission.close();
+        if (admission != null) {
+            admission.close();
+        }
     }
 }

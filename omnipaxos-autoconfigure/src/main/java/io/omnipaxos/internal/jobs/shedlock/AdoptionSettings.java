@@ -14,9 +14,6 @@ public final class AdoptionSettings {
 
     public static final String ENABLED = "omnipaxos.scheduling.adopt-shedlock";
 
-    /** Of the named leaderships of adopted jobs. */
-    public static final String NAME_PREFIX = "shedlock:";
-
     static final String ROLLOUT_COMPLETE = "omnipaxos.scheduling.shedlock-rollout-complete";
 
     private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";

@@ -1,12 +1,12 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
-import io.omnipaxos.internal.jobs.engine.CronSchedule;
 import io.omnipaxos.internal.jobs.launch.CallFollower;
+import io.omnipaxos.internal.jobs.runtime.LockAttempt;
 import io.omnipaxos.internal.jobs.runtime.RunCall;
-import io.omnipaxos.service.job.RunRecord.Claim;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockConfigurationExtractor;
@@ -33,6 +33,10 @@ final class LockedMethod {
     private final String label;
     private final Object bean;
     private final Method method;
+
+    /** The call that has the lock. An inner proxy does not see the attributes of the invocation. */
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<@Nullable RunCall> locked = new ThreadLocal<>();
 
     /** Null until it is a job. */
     private volatile @Nullable AdoptedLock lock;
@@ -86,11 +90,18 @@ final class LockedMethod {
                 if (advisors[index].getClass().getName().equals(ADVISOR)) {
                     proxy.addAdvisor(index + 1, advisor(this::withLock));
                     proxy.addAdvisor(index, advisor(this::beforeLock));
+                    innermost(proxy).addAdvisor(advisor(this::enter));
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    private static Advised innermost(Advised proxy) {
+        return AopProxyUtils.getSingletonTarget(proxy) instanceof Advised inner && !inner.isFrozen()
+                ? innermost(inner)
+                : proxy;
     }
 
     private Advisor advisor(MethodInterceptor advice) {
@@ -119,8 +130,12 @@ final class LockedMethod {
         }
         Throwable failure = null;
         try {
-            if (isCronTime(call.claim()) && !call.hasRunEntered() && own.wasTakenByOtherSince(call.scheduledAt())) {
-                call.skippedBecause("Another caller has taken the lock '" + own.name() + "' since this time was due");
+            LockAttempt attempt = call.lockAttempt();
+            if (attempt != null
+                    && (!attempt.beforeLock()
+                            || (attempt.isLate()
+                                    && !call.hasRunEntered()
+                                    && own.wasTakenByOtherSince(call.scheduledAt())))) {
                 return null;
             }
             call.skippedBecause("The lock '" + own.name() + "' is held by another caller, or for lockAtLeastFor");
@@ -134,17 +149,53 @@ final class LockedMethod {
         }
     }
 
-    /** The periods of two replicas have no times in common. */
-    private static boolean isCronTime(Claim claim) {
-        return claim.isScheduled() && CronSchedule.isKey(claim.schedule());
+    private @Nullable Object withLock(MethodInvocation invocation) throws Throwable {
+        RunCall call = callOf(invocation);
+        if (call != null && !mayEnter(call, Objects.requireNonNull(lock))) {
+            return emptyResult();
+        }
+        RunCall outer = locked.get();
+        locked.set(call);
+        try {
+            return invocation.proceed();
+        } finally {
+            locked.set(outer);
+        }
     }
 
-    private @Nullable Object withLock(MethodInvocation invocation) throws Throwable {
-        if (invocation instanceof ProxyMethodInvocation ofProxy
-                && ofProxy.getUserAttribute(CALL) instanceof RunCall call) {
-            Objects.requireNonNull(lock).acquired();
-            return call.progress().enter(invocation::proceed);
+    private static boolean mayEnter(RunCall call, AdoptedLock own) {
+        call.skippedBecause("Other advice did not call the method");
+        LockAttempt attempt = call.lockAttempt();
+        if (attempt == null) {
+            return true;
+        } else if (!attempt.withLock()) {
+            return false;
         }
-        return invocation.proceed();
+        if (attempt.isLate()) {
+            own.acquiredLate();
+        }
+        if (attempt.mayStayUnrecorded()) {
+            own.markUnrecorded(call.scheduledAt());
+        }
+        return true;
+    }
+
+    /** As ShedLock returns it for a refused lock. */
+    private @Nullable Object emptyResult() {
+        return method.getReturnType() == Optional.class ? Optional.empty() : null;
+    }
+
+    /** Follows all other advice, which may catch the method's exception. */
+    private @Nullable Object enter(MethodInvocation invocation) throws Throwable {
+        RunCall passed = callOf(invocation);
+        RunCall call = passed == null ? locked.get() : passed;
+        return call == null ? invocation.proceed() : call.progress().enter(invocation::proceed);
+    }
+
+    private static @Nullable RunCall callOf(MethodInvocation invocation) {
+        return invocation instanceof ProxyMethodInvocation ofProxy
+                        && ofProxy.getUserAttribute(CALL) instanceof RunCall call
+                ? call
+                : null;
     }
 }

@@ -7,6 +7,7 @@ import io.omnipaxos.internal.jobs.launch.CallFollower;
 import io.omnipaxos.internal.jobs.launch.JobRegistrar;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
+import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Leadership;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockConfigurationExtractor;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -50,10 +52,7 @@ public final class ShedLockAdoption {
     /** Applications write a longer period for work that each replica tries once when it starts. */
     private static final Duration MAX_PERIOD = Duration.ofDays(366);
 
-    /** Without a table, only the lock itself refuses a time that another replica has run. It must outlast a failover. */
-    private static final Duration MIN_LOCK_AT_LEAST = Duration.ofSeconds(10);
-
-    /** For the way from a claim to its lock, and for clocks that differ. */
+    /** For the way from a timer to its lock, and for clocks that differ. */
     private static final long LOCK_MARGIN_MILLIS = 2000;
 
     private static final String KEEP_ALIVE_PROVIDER = "net.javacrumbs.shedlock.support.KeepAliveLockProvider";
@@ -64,6 +63,7 @@ public final class ShedLockAdoption {
     private final Map<String, LockedMethod> methods = new ConcurrentSkipListMap<>();
     private final Map<List<String>, AdoptedLock> locks = new ConcurrentHashMap<>();
     private final Set<String> adopted = new ConcurrentSkipListSet<>();
+    private final AtomicBoolean drains = new AtomicBoolean();
     private final Set<String> explained = ConcurrentHashMap.newKeySet();
 
     public ShedLockAdoption(ConfigurableListableBeanFactory beans, Environment environment) {
@@ -143,34 +143,42 @@ public final class ShedLockAdoption {
         NamedBeanHolder<LockProvider> provider = tables.providerOf(method.type(), method.method());
         LockTable table = rolloutComplete ? null : tables.of(provider);
         boolean mayRepeat = table == null && !rolloutComplete;
-        boolean isCovered = configuration.getLockAtLeastFor().compareTo(MIN_LOCK_AT_LEAST) >= 0;
-        if (mayRepeat && !isCovered && task instanceof CronTask) {
-            explain(
-                    method.label(),
-                    "it could repeat a time that an older replica has run: its lock provider has no table with ShedLock's"
-                            + " column names, and its lockAtLeastFor is under ten seconds. Once all replicas have "
-                            + AdoptionSettings.ENABLED + ", also set " + AdoptionSettings.ROLLOUT_COMPLETE + "=true");
-            return null;
-        }
+        long atLeast = configuration.getLockAtLeastFor().toMillis();
+        // Without the table, only the lock itself refuses a time that an older replica has run.
+        long maxDelay = mayRepeat ? Math.max(0, atLeast - LOCK_MARGIN_MILLIS) : Schedule.NEVER;
+        long markerMillis = rolloutComplete ? node.gracePeriod().toMillis() : 0;
         List<String> sharing = methods.values().stream()
                 .filter(other -> other.configuration(extractor).getName().equals(configuration.getName()))
                 .map(other -> other.job(extractor))
                 .toList();
-        AdoptedLock lock =
-                locks.computeIfAbsent(sharing, jobs -> new AdoptedLock(configuration.getName(), jobs, node, table));
-        long atLeast = configuration.getLockAtLeastFor().toMillis();
+        AdoptedLock lock = locks.computeIfAbsent(
+                sharing,
+                jobs -> new AdoptedLock(
+                        configuration.getName(), jobs, provider.getBeanInstance(), table, markerMillis));
         boolean isKeptAlive = provider.getBeanInstance().getClass().getName().equals(KEEP_ALIVE_PROVIDER);
         ExternalLock external = new ExternalLock(
                 atLeast,
                 isKeptAlive ? Schedule.NEVER : configuration.getLockAtMostFor().toMillis(),
-                mayRepeat && isCovered ? atLeast - LOCK_MARGIN_MILLIS : Schedule.NEVER,
-                table == null ? Schedule.LONG_AGO : table.takenAt(lock.name()),
-                lock::mayBeHeld);
+                maxDelay,
+                table == null ? Schedule.LONG_AGO : table.takenAt(lock.name()));
         // Declaring the name makes this node a candidate, so it comes last.
         Leadership unused = beans.getBean(Leaderships.class).get(lock.leadership());
         method.adopt(lock);
         String job = method.job(extractor);
-        adopted.add(job);
+        node.setRequestCheck(job, new LockedRequests(job, node, lock, external));
+        if (drains.compareAndSet(false, true)) {
+            NodeLifespan lifespan = beans.getBeanProvider(NodeLifespan.class).getIfUnique();
+            beans.registerSingleton(
+                    ResultDrain.class.getName(), new ResultDrain(node, lifespan == null || lifespan.needsWebServer()));
+        }
+        if (adopted.add(job) && maxDelay == 0 && task instanceof CronTask) {
+            LOGGER.warn(
+                    "The job {} makes up for no missed time, because its lock provider has no table that shows the runs of older"
+                            + " replicas. Once all replicas have {}, also set {}=true",
+                    job,
+                    AdoptionSettings.ENABLED,
+                    AdoptionSettings.ROLLOUT_COMPLETE);
+        }
         return new JobOptions(job, lock.leadership(), false, false, Duration.ZERO, false, false, external);
     }
 

@@ -1,10 +1,9 @@
 /**
- * Makes jobs of methods that have only {@code @Scheduled} and ShedLock's {@code @SchedulerLock}. The job decides when and where such a
- * method is called, and ShedLock still decides whether it runs. Other calls of the method are not affected.
+ * Makes jobs of methods that have only {@code @Scheduled} and ShedLock's {@code @SchedulerLock}. Every replica still calls such a method on
+ * its own timer, and ShedLock still decides whether it runs. The job records the run that wins. Other calls of the method are not affected.
  * {@link io.omnipaxos.internal.jobs.shedlock.ShedLockAdoption} is the place to start reading.
  *
- * <p>A replica without the job calls the method on its own timer. Its lock keeps a run from overlapping that call, and the lock's row
- * keeps a later run from repeating it.
+ * <p>The job's leader adds late and requested runs. The lock's row keeps a late run from repeating that of a replica without the job.
  */
 @NullMarked
 package io.omnipaxos.internal.jobs.shedlock;

@@ -3,12 +3,9 @@ package io.omnipaxos.internal.jobs.shedlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
-import static org.awaitility.Awaitility.await;
-import static org.mockito.Mockito.mock;
 
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.PostgresServer;
-import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -114,35 +111,36 @@ class LockTableTests {
         }
 
         @Test
-        void aLockMayBeHeldUntilItsRowShowsThatItHasEnded() {
+        void withoutTheTableASecondLockShowsARunThatHasNoRecord() throws SQLException {
             createTable("TIMESTAMP(3)", "locked_at");
             LockProvider provider = new JdbcTemplateLockProvider(configuration().build());
-            AdoptedLock lock = new AdoptedLock("ended", List.of(), null, LockTable.find(provider, List.of(source())));
-            provider.lock(new LockConfiguration(Instant.now(), "ended", HOUR, Duration.ZERO))
-                    .orElseThrow()
-                    .unlock();
+            AdoptedLock ofWinner = new AdoptedLock("unrecorded", List.of("job"), provider, null, HOUR.toMillis());
+            AdoptedLock ofLeader = new AdoptedLock("unrecorded", List.of("job"), provider, null, HOUR.toMillis());
+            long due = System.currentTimeMillis();
 
-            assertThat(lock.mayBeHeld()).isTrue();
-            await().atMost(Duration.ofMinutes(1)).until(() -> !lock.mayBeHeld());
+            ofWinner.markUnrecorded(due);
+
+            assertThat(ofLeader.wasTakenByOtherSince(due)).isTrue();
+            assertThat(ofLeader.wasTakenByOtherSince(due + HOUR.toMillis())).isFalse();
         }
 
         @Test
         void anotherCallerIsNoticedRightAfterARunAndRememberedAfterTheNextOne() throws SQLException {
             JdbcTemplate jdbc = createTable("TIMESTAMP(3)", "locked_at");
             LockProvider provider = new JdbcTemplateLockProvider(configuration().build());
-            AdoptedLock lock = new AdoptedLock(
-                    "late", List.of("job"), mock(NodeJobs.class), LockTable.find(provider, List.of(source())));
+            AdoptedLock lock =
+                    new AdoptedLock("late", List.of("job"), provider, LockTable.find(provider, List.of(source())), 0);
             long due = System.currentTimeMillis() - 60_000;
             assertThat(provider.lock(new LockConfiguration(Instant.now(), "late", HOUR, Duration.ZERO)))
                     .isPresent();
-            lock.acquired();
+            lock.acquiredLate();
             assertThat(lock.wasTakenByOtherSince(due)).isFalse();
 
             takeAgainAMillisecondLater(jdbc);
             assertThat(lock.wasTakenByOtherSince(due)).isTrue();
 
             takeAgainAMillisecondLater(jdbc);
-            lock.acquired();
+            lock.acquiredLate();
             assertThat(lock.wasTakenByOtherSince(due)).isTrue();
             assertThat(lock.wasTakenByOtherSince(due + 3_600_000)).isFalse();
         }

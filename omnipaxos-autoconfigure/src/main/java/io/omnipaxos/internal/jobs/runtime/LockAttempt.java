@@ -1,0 +1,165 @@
+package io.omnipaxos.internal.jobs.runtime;
+
+import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.jobs.engine.CronSchedule;
+import io.omnipaxos.internal.jobs.engine.ExternalLock;
+import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.engine.Input.Written;
+import io.omnipaxos.internal.jobs.engine.RunRef;
+import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.service.job.RunRecord.Claim;
+import io.omnipaxos.service.job.RunRecord.Trigger;
+import java.lang.reflect.Method;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * This node's attempt at one time of a job with an {@link ExternalLock}. It needs no leadership, and counts as a run once it has the lock.
+ * A scheduler or advice can make several calls for it, for example one for each tenant. Thread-safe.
+ */
+public final class LockAttempt implements JobWork {
+
+    private final Job job;
+    private final JobTask task;
+    private final boolean late;
+    private final boolean expectsSeveralCalls;
+    private final RunRef ref;
+    private final Run run;
+
+    private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicBoolean taken = new AtomicBoolean();
+    private final CompletableFuture<Written> answer = new CompletableFuture<>();
+
+    private volatile boolean leftOut;
+
+    /** @param expectsSeveralCalls whether the timer's previous attempt had several */
+    LockAttempt(Job job, TimerBinding timer, long time, boolean late, boolean expectsSeveralCalls) {
+        this.job = job;
+        this.task = timer.task();
+        this.late = late;
+        this.expectsSeveralCalls = expectsSeveralCalls;
+        this.ref = RunRef.observed(timer.id(), claim(time, job.clock().millis(), 1));
+        this.run = new Run(
+                new RunIdentity(job.name(), ref.id(), ref.claim(), job::record),
+                this,
+                new UnboundAdmission(null),
+                job.ticker().environment().thread()::nanos,
+                spares -> {},
+                changed -> changed());
+    }
+
+    private Claim claim(long time, long start, int call) {
+        NodeDirectory nodes = job.ticker().environment().directory();
+        return new Claim(
+                task.spec().schedule().key(),
+                Trigger.SCHEDULE,
+                time,
+                start,
+                nodes.self().pid(),
+                call,
+                nodes.ownName());
+    }
+
+    /** Decides once whether the time is tried. Calls no code of the application. */
+    LockAttempt begin(long deadline) {
+        Schedule schedule = task.spec().schedule();
+        boolean isOpen =
+                job.clock().millis() > deadline || job.read((machine, view) -> machine.isLeftToLeader(view, schedule));
+        leftOut = isOpen || !job.read((machine, view) -> machine.mayTry(view, schedule, time()));
+        if (leftOut) {
+            job.submit(new Input.LockTried(ref.timer(), time(), late, !isOpen));
+        }
+        run.begin();
+        return this;
+    }
+
+    /** Calls the method on this thread. A failure reaches the scheduler. */
+    void proceed() {
+        if (!leftOut) {
+            try {
+                run.call();
+            } finally {
+                run.expectNoCalls();
+            }
+        }
+    }
+
+    private void changed() {
+        if (run.state().isOver()) {
+            boolean decided = taken.get() || run.failure() == null;
+            job.submit(new Input.LockTried(ref.timer(), time(), late, decided));
+            // A late attempt is repeated until its time is reported as missed.
+            if (taken.get() || (!decided && !late)) {
+                job.changed(ref, run);
+            }
+            answer.complete(Written.UNKNOWN);
+        } else if (taken.get()) {
+            job.changed(ref, run);
+        }
+    }
+
+    long time() {
+        return ref.claim().scheduledAt();
+    }
+
+    boolean hasSeveralCalls() {
+        return calls.get() > 1;
+    }
+
+    void answer(Written start) {
+        answer.complete(start);
+    }
+
+    // For the advice around the lock
+
+    /** Whether the leader makes it after the timers. */
+    public boolean isLate() {
+        return late;
+    }
+
+    /** Returns whether the call may try the lock. */
+    public boolean beforeLock() {
+        calls.incrementAndGet();
+        return !leftOut;
+    }
+
+    /**
+     * Has the run recorded, and returns whether the call may enter the method. A cron time waits briefly for the log, because another node
+     * may have run it just now. With several calls, that node may have been refused the lock that this call holds, so none is left out.
+     */
+    public boolean withLock() {
+        if (taken.compareAndSet(false, true)) {
+            Schedule schedule = task.spec().schedule();
+            boolean asks = schedule instanceof CronSchedule && !expectsSeveralCalls && !hasSeveralCalls();
+            job.submit(
+                    run,
+                    new Input.LockTaken(ref, schedule, claim(time(), ref.claim().startedAt(), calls.get()), asks));
+            if (asks) {
+                job.ticker().patience().awaitWrite(answer);
+                leftOut = answer.getNow(Written.UNKNOWN) == Written.REFUSED && !hasSeveralCalls();
+            }
+        }
+        return !leftOut;
+    }
+
+    /** Whether this is a cron time of which the job's leader may never learn. */
+    public boolean mayStayUnrecorded() {
+        return task.spec().schedule() instanceof CronSchedule && answer.getNow(Written.UNKNOWN) != Written.ACCEPTED;
+    }
+
+    @Override
+    public Method method() {
+        return task.work().method();
+    }
+
+    @Override
+    public boolean isAsynchronous() {
+        return task.work().isAsynchronous();
+    }
+
+    @Override
+    public void call() {
+        task.work().call();
+    }
+}
