@@ -1,12 +1,14 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.failback.Failback;
+import io.omnipaxos.internal.jdbc.ExhaustedPools;
 import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.actuate.HealthGroup;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
+import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.names.NameChecks;
 import io.omnipaxos.spring.node.AdmissionEnd;
 import io.omnipaxos.spring.node.BeanLeadership;
@@ -20,6 +22,9 @@ import io.omnipaxos.spring.state.ReplicatedMaps;
 import io.omnipaxos.spring.transport.PeerSecurity;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -30,6 +35,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -106,7 +113,7 @@ class NodeLifecycleConfiguration {
             RestartableNode omniPaxosNode,
             DerivedSettings omniPaxosDerivedSettings,
             NodeSettings omniPaxosNodeSettings,
-            ApplicationContext context) {
+            ConfigurableApplicationContext context) {
         OmniPaxosProperties.StepAside properties =
                 omniPaxosDerivedSettings.properties().stepAside();
         String group = properties.healthGroup();
@@ -117,7 +124,22 @@ class NodeLifecycleConfiguration {
                         properties.failureThreshold(),
                         properties.successThreshold(),
                         omniPaxosDerivedSettings.takeoverTime(omniPaxosNodeSettings)),
-                StringUtils.hasText(group) ? new HealthGroup(group.strip(), context) : null);
+                StringUtils.hasText(group)
+                        ? new HealthGroup(group.strip(), context)
+                        : poolCheck(omniPaxosDerivedSettings.properties(), context));
+    }
+
+    private static @Nullable Supplier<Optional<String>> poolCheck(
+            OmniPaxosProperties properties, ConfigurableApplicationContext context) {
+        ClassLoader loader = NodeLifecycleConfiguration.class.getClassLoader();
+        if (!ClassUtils.isPresent("com.zaxxer.hikari.HikariDataSource", loader)
+                || !ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", loader)) {
+            return null;
+        }
+        return new ExhaustedPools(
+                context.getBeanFactory(),
+                properties.mode() == OmniPaxosProperties.Mode.DATABASE ? 1 : 0,
+                new SimpleAsyncTaskExecutor(new DaemonThreadFactory("pool-probe")));
     }
 
     @Bean

@@ -762,7 +762,8 @@ public record OmniPaxosProperties(
      * Handover of the leadership when the application is unhealthy.
      *
      * @param enabled Whether an unhealthy node hands the leadership over to a healthy one.
-     * @param healthGroup Name of the health group to check. Defaults to the readiness state of the application.
+     * @param healthGroup Name of the health group to check. Defaults to the readiness state of the application and
+     *     its HikariCP pools.
      * @param interval Time between health checks.
      * @param failureThreshold Number of consecutive intervals without a passed check after which the node is unhealthy.
      * @param successThreshold Number of consecutive passed checks after which the node is healthy again.

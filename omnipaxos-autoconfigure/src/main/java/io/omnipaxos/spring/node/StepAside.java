@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.node;
 
+import io.omnipaxos.internal.jdbc.ExhaustedPools;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.node.StepAsidePolicy.Check;
@@ -53,7 +54,11 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
     public StepAside(RestartableNode node, Settings settings, @Nullable Supplier<Optional<String>> problem) {
         this.node = node;
         this.settings = settings;
-        this.problem = problem == null ? this::readinessProblem : problem;
+        if (problem instanceof ExhaustedPools pools) {
+            this.problem = () -> readinessProblem().or(pools);
+        } else {
+            this.problem = problem == null ? this::readinessProblem : problem;
+        }
     }
 
     private Optional<String> readinessProblem() {

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosDataSource;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.node.RestartableNode;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -32,6 +35,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.test.util.ReflectionTestUtils;
 
 @ExtendWith(OutputCaptureExtension.class)
 class H2DatabaseModeTests extends DatabaseModeContract {
@@ -157,6 +161,31 @@ class H2DatabaseModeTests extends DatabaseModeContract {
         ready.context().close();
 
         assertThat(second).isStrictlyBetween(first, unready.awaitToken());
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void leaderWithAnExhaustedPoolStepsAside(CapturedOutput output) throws Exception {
+        String[] properties = {"pool=3", "omnipaxos.step-aside.enabled=true", "omnipaxos.step-aside.interval=20ms"};
+        Instance sick = start(properties);
+        long first = sick.awaitToken();
+        Instance healthy = start(properties);
+        AvailabilityChangeEvent.publish(sick.context(), ReadinessState.ACCEPTING_TRAFFIC);
+        HikariDataSource pool = sick.context().getBean(HikariDataSource.class);
+
+        try (Connection one = pool.getConnection();
+                Connection other = pool.getConnection()) {
+            pool.setConnectionTimeout(250);
+            // The pool itself reads a changed timeout only every 30 seconds.
+            ReflectionTestUtils.setField(pool.getHikariPoolMXBean(), "connectionTimeout", 250L);
+            await().untilAsserted(() -> {
+                assertThatThrownBy(pool::getConnection).isInstanceOf(SQLException.class);
+                assertThat(output).contains("the connection pool " + pool.getPoolName() + " is exhausted");
+            });
+
+            assertThat(healthy.awaitToken()).isGreaterThan(first);
+        }
+        await().untilAsserted(() -> assertThat(output).contains("healthy and a candidate again"));
     }
 
     @Test
