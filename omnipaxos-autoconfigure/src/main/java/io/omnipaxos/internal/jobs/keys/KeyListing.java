@@ -42,7 +42,7 @@ public final class KeyListing {
     private volatile @Nullable Instant listedAt;
 
     /** Why the keys are not listed, or only some of them. */
-    public record Failure(long since, String detail) {}
+    public record Failure(long since, String detail, boolean excess) {}
 
     public interface Target {
 
@@ -178,7 +178,7 @@ public final class KeyListing {
             CompletableFuture<Void> result, String kind, String detail, @Nullable Throwable failure, long now) {
         endedAt = now;
         Failure former = problem;
-        problem = new Failure(former == null ? now : former.since(), detail);
+        problem = new Failure(former == null ? now : former.since(), detail, kind.equals(EXCESS));
         if (!kind.equals(loggedKind)) {
             loggedKind = kind;
             LOGGER.warn(

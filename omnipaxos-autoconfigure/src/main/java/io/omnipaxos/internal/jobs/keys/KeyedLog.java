@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.keys;
 
+import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.jobs.runtime.RunError;
@@ -31,6 +32,10 @@ import org.slf4j.helpers.MessageFormatter;
 public final class KeyedLog extends LegacyAbstractLogger {
 
     public static final int MAX_PER_KIND = 5;
+
+    /** The advice for any job whose problem may be that of its node. */
+    public static final String STEP_ASIDE = "To move jobs off a node whose HikariCP pool is exhausted, set"
+            + " omnipaxos.step-aside.enabled=true; for other faults of one node, also set omnipaxos.step-aside.health-group";
 
     private static final long WINDOW_MILLIS = 60_000;
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
@@ -85,9 +90,12 @@ public final class KeyedLog extends LegacyAbstractLogger {
             LOGGER.atLevel(level)
                     .setCause(FailureText.printable(failure))
                     .log(
-                            "The job {} did not succeed for {}{}: {}. Other keys may have the same cause. Fix it, and use the action rerun-keys",
+                            "The job {} did not succeed for {} on node {}{}: {}. Other keys may have the same cause. Fix it, and use the action rerun-keys. "
+                                    + STEP_ASIDE,
                             KeyText.printable(name),
                             Instant.ofEpochMilli(run.claim().scheduledAt()),
+                            KeyText.printable(NodeDirectory.label(
+                                    run.claim().node(), run.claim().host())),
                             error.traceId() == null ? "" : " in the trace " + error.traceId(),
                             Sentences.clause(KeyText.printable(error.description())));
         }

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.jobs.report;
 import io.omnipaxos.internal.jobs.engine.Assessment;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.report.Problems.Kind;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.RunError;
 import io.omnipaxos.internal.timers.DaylightSaving;
@@ -41,16 +42,23 @@ public final class JobReport {
                         : lastTime(
                                 assessment.runs(),
                                 counted == null ? assessment.record().passedTimes() : List.of(counted),
-                                job.policy().isKey(),
+                                Kind.of(job),
                                 assessment.now()));
     }
 
     /** Returns the problem of a job or key that only other nodes declare, as far as its record shows it. */
     static @Nullable JobProblem ofUndeclared(JobRecord record, boolean keyed, long now) {
+        Kind kind = keyed ? Kind.KEYED : Kind.OTHER;
         long unusual = Assessment.unusuallyLongFrom(record.runs());
         return now - JobWatch.tolerance(Assessment.Cause.STILL_RUNNING).toMillis() >= unusual
-                ? Problems.of(Reason.STILL_RUNNING, keyed, unusual, now, "")
-                : lastTime(record.runs(), record.passedTimes(), keyed, now);
+                ? Problems.of(
+                        Reason.STILL_RUNNING,
+                        kind,
+                        Problems.runningNode(record.runs()).orElseThrow(),
+                        unusual,
+                        now,
+                        "")
+                : lastTime(record.runs(), record.passedTimes(), kind, now);
     }
 
     /**
@@ -113,7 +121,7 @@ public final class JobReport {
      * What went wrong with the latest time that is over. It counts until a later run has ended. Times in the future come from a clock
      * that was ahead, so they are not missed, and hide no missed time.
      */
-    static @Nullable JobProblem lastTime(List<RunRecord> runs, List<PassedTimes> passedTimes, boolean keyed, long now) {
+    static @Nullable JobProblem lastTime(List<RunRecord> runs, List<PassedTimes> passedTimes, Kind kind, long now) {
         long future = now + Schedule.CLOCK_TOLERANCE;
         RunRecord last = null;
         long lastStart = Schedule.LONG_AGO;
@@ -127,7 +135,7 @@ public final class JobReport {
         }
         for (PassedTimes passed : passedTimes) {
             if (passed.reason().isMissed() && passed.last() > lastStart && passed.last() <= future) {
-                return Problems.of(Reason.MISSED, keyed, passed.first(), now, "");
+                return Problems.of(Reason.MISSED, kind, "", passed.first(), now, "");
             }
         }
         if (last == null) {
@@ -144,7 +152,9 @@ public final class JobReport {
         String detail = last.error() == null
                 ? ""
                 : "Error: " + RunError.parse(last.error()).description();
-        return reason == null ? null : Problems.of(reason, keyed, last.claim().scheduledAt(), now, detail);
+        return reason == null
+                ? null
+                : Problems.of(reason, kind, Problems.node(last), last.claim().scheduledAt(), now, detail);
     }
 
     /** Whether the lock of an adopted method has left the time to another caller. Only such a skip states its cause. */

@@ -205,11 +205,11 @@ final class JobWatch {
         String detail =
                 switch (reason) {
                     case SCHEDULER_BUSY -> blockers.get();
-                    case NOT_DECLARED, NOT_STARTED, STILL_RUNNING ->
-                        "The leader is node " + directory.label(delay.leader());
+                    case NOT_DECLARED, NOT_STARTED -> "The leader is node " + directory.label(delay.leader());
                     default -> "";
                 };
-        JobProblem problem = Problems.of(reason, isKey, delay.since(), now, detail);
+        String node = Problems.runningNode(job.assess().runs()).orElseGet(() -> directory.label(delay.leader()));
+        JobProblem problem = Problems.of(reason, Problems.Kind.of(job), node, delay.since(), now, detail);
         reported.put(job, problem);
         if (reason == Reason.WAITING_FOR_NODE) {
             // The application has asked for this wait, and the leader has logged it.

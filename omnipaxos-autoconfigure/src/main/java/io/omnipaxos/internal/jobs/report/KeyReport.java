@@ -6,6 +6,7 @@ import io.omnipaxos.internal.jobs.keys.KeyList;
 import io.omnipaxos.internal.jobs.keys.KeyListing;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
 import io.omnipaxos.internal.jobs.keys.KeyedRecord;
+import io.omnipaxos.internal.jobs.report.Problems.Kind;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.keys.KeyNames;
@@ -112,8 +113,9 @@ public final class KeyReport {
         KeyList.Invalid invalid = list.invalid().get(key);
         List<String> schedules =
                 valid != null ? List.of(valid.schedule()) : invalid != null ? List.of("invalid") : List.of();
-        JobProblem problem =
-                invalid == null ? null : Problems.of(Reason.INVALID_KEY, true, invalid.since(), now, invalid.error());
+        JobProblem problem = invalid == null
+                ? null
+                : Problems.of(Reason.INVALID_KEY, Kind.KEYED, "", invalid.since(), now, invalid.error());
         return JobCondition.of(JobReport.ofRecord(name, record, schedules, problem, now), record, runsElsewhere, now);
     }
 
@@ -121,7 +123,15 @@ public final class KeyReport {
         KeyListing.Failure failure = listing == null ? null : listing.failure();
         return failure == null
                 ? null
-                : Problems.of(Reason.KEYS_NOT_LISTED, true, failure.since(), now, failure.detail());
+                : Problems.of(
+                        Reason.KEYS_NOT_LISTED,
+                        failure.excess() ? Kind.OTHER : Kind.KEYED,
+                        environment
+                                .directory()
+                                .label(environment.directory().self().pid()),
+                        failure.since(),
+                        now,
+                        failure.detail());
     }
 
     /** With many keys, their part comes from an earlier scan. Must not be called on the thread of the jobs. */

@@ -156,19 +156,17 @@ final class NoticeLog {
     }
 
     /**
-     * Logs the first of a series of failed or skipped runs, and the success that ends the series. Spring's error handler names neither
+     * Logs the first of a series of failed, timed-out or skipped runs, and the success that ends the series. Spring's error handler names neither
      * the job nor its time, and never sees a failed future or an exception that a wrapper catches.
      */
     private static void logSeries(Job job, RunRecord run) {
         Outcome outcome = run.outcome();
         if (outcome == Outcome.SUCCEEDED && job.journal().changesTo(outcome)) {
             job.scope().log().info("The job {} has succeeded again", job.name());
-        } else if ((outcome == Outcome.FAILED || outcome == Outcome.SKIPPED)
+        } else if ((outcome == Outcome.FAILED || outcome == Outcome.TIMED_OUT || outcome == Outcome.SKIPPED)
                 && !JobReport.isOrdinarySkip(run)
                 && job.journal().changesTo(outcome)) {
-            String text = Problems.text(
-                    outcome == Outcome.FAILED ? Reason.FAILED : Reason.SKIPPED,
-                    job.policy().isKey());
+            String text = Problems.text(Reason.valueOf(outcome.name()), Problems.Kind.of(job), Problems.node(run));
             job.scope()
                     .log()
                     .warn(
@@ -220,7 +218,7 @@ final class NoticeLog {
                     .log()
                     .warn(
                             "The job {} missed {} scheduled time(s), from {} to {}: {} within omnipaxos.scheduling.grace-period ({})."
-                                    + " Use the action rerun-job to run one of them. With {}, the latest one is run",
+                                    + " Use the action rerun-job to run one of them{}",
                             job.name(),
                             times.count(),
                             first,
@@ -229,7 +227,9 @@ final class NoticeLog {
                                     ? "the leader did not have this job, and no node that has it led"
                                     : "no leader could start it",
                             environment.gracePeriod(),
-                            option("catchUp", job));
+                            Problems.Kind.of(job) == Problems.Kind.OTHER
+                                    ? ""
+                                    : ". With " + option("catchUp", job) + ", the latest one is run");
         } else {
             job.scope()
                     .log()

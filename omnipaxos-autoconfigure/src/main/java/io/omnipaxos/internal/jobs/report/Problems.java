@@ -1,19 +1,62 @@
 package io.omnipaxos.internal.jobs.report;
 
+import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.engine.Assessment;
+import io.omnipaxos.internal.jobs.keys.KeyedLog;
+import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.KeyText;
+import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Words each problem with its fix. A keyed job has options where a method has attributes. */
 final class Problems {
 
+    /** What a node with an exhausted pool causes: runs fail, or wait and hold the threads of others. */
+    private static final Set<Reason> OF_SICK_NODE = Set.of(
+            Reason.FAILED,
+            Reason.TIMED_OUT,
+            Reason.STILL_RUNNING,
+            Reason.SCHEDULER_BUSY,
+            Reason.ABANDONED_RUNS,
+            Reason.KEYS_NOT_LISTED);
+
+    /** Decides which advice applies to a job. */
+    enum Kind {
+        LEADER_ONLY,
+        KEYED,
+        /** Neither options nor stepping aside are known to help, as for an adopted ShedLock method. */
+        OTHER;
+
+        static Kind of(Job job) {
+            return job.policy().isKey() ? KEYED : ofMethod(job.scope().leadershipName());
+        }
+
+        static Kind ofMethod(String leadership) {
+            return leadership.startsWith("shedlock:") ? OTHER : LEADER_ONLY;
+        }
+    }
+
     private Problems() {}
 
+    static String node(RunRecord run) {
+        return KeyText.printable(
+                NodeDirectory.label(run.claim().node(), run.claim().host()));
+    }
+
+    /** Returns the node of the oldest unfinished run. */
+    static Optional<String> runningNode(List<RunRecord> runs) {
+        return runs.stream().filter(RunRecord::isRunning).findFirst().map(Problems::node);
+    }
+
     /** @param detail a further sentence, or empty */
-    static JobProblem of(Reason reason, boolean keyed, long since, long now, String detail) {
-        String text = text(reason, keyed);
+    static JobProblem of(Reason reason, Kind kind, String node, long since, long now, String detail) {
+        String text = text(reason, kind, node);
         return at(
                 new JobProblem(
                         reason,
@@ -43,7 +86,18 @@ final class Problems {
         return "@LeaderOnly(" + name + " = " + (name.equals("timeout") ? "\"...\"" : "true") + ")";
     }
 
-    static String text(Reason reason, boolean keyed) {
+    private static String advice(String lead, String option, Kind kind) {
+        return kind == Kind.OTHER ? "" : lead + option(option, kind == Kind.KEYED);
+    }
+
+    /** @param node the label of the node that has the problem, if the reason has one */
+    static String text(Reason reason, Kind kind, String node) {
+        String text = wording(reason, kind, node);
+        return kind != Kind.OTHER && OF_SICK_NODE.contains(reason) ? text + ". " + KeyedLog.STEP_ASIDE : text;
+    }
+
+    private static String wording(Reason reason, Kind kind, String node) {
+        boolean keyed = kind == Kind.KEYED;
         return switch (reason) {
             case NO_LEADER ->
                 "this node knows no leader for it. Check that enough nodes are running and connected, and that"
@@ -52,16 +106,19 @@ final class Problems {
                 keyed
                         ? "its leader does not list it with this schedule. Make the key supplier return the same keys on all"
                                 + " nodes"
-                        : "its leader does not declare it with this schedule. Deploy it on all nodes, or use"
-                                + " @LeaderOnly(name = \"...\") with a name that only the nodes with this job declare."
-                                + " If the leader is another application, give this one its own omnipaxos.cluster-id";
+                        : "its leader does not declare it with this schedule. Deploy it on all nodes"
+                                + (kind == Kind.OTHER
+                                        ? ""
+                                        : ", or use @LeaderOnly(name = \"...\") with a name that only the nodes with this job declare")
+                                + ". If the leader is another application, give this one its own omnipaxos.cluster-id";
             case NOT_STARTED ->
                 "its leader does not start it. The log and the health details of that node have the cause";
             case SCHEDULER_BUSY ->
                 keyed
-                        ? "all threads of its keyed job are busy. Increase KeyedJobOptions.concurrency(), or end the runs that"
-                                + " hold them"
-                        : "its scheduler has no free thread. Increase spring.task.scheduling.pool.size or the scheduler's"
+                        ? "all threads of its keyed job are busy on node " + node
+                                + ". Increase KeyedJobOptions.concurrency(), or end the runs that" + " hold them"
+                        : "its scheduler has no free thread on node " + node
+                                + ". Increase spring.task.scheduling.pool.size or the scheduler's"
                                 + " concurrency limit, or end the task that holds the thread";
             case SCHEDULER_REJECTS -> "its scheduler rejects tasks. Check whether the application has shut it down";
             case ASYNC_QUEUED ->
@@ -70,31 +127,36 @@ final class Problems {
             case WRITE_FAILED ->
                 "its leader cannot write the run record. Check the cluster's quorum and disks, or its database";
             case STILL_RUNNING ->
-                "its run is taking unusually long, or delays the next one. If it hangs, cancel it with the action cancel-job, and set "
-                        + option("timeout", keyed);
+                "its run on node " + node
+                        + " is taking unusually long, or delays the next one. If it hangs, cancel it with the action cancel-job"
+                        + advice(", and set ", "timeout", kind);
             case ABANDONED_RUNS ->
-                "it starts no further run until one of its abandoned runs ends, or this node restarts. The open transaction of the first may block the others, unless the job has "
-                        + option("fenced", keyed);
+                "it starts no further run until one of its abandoned runs ends, or node " + node
+                        + " restarts. The open transaction of the first may block the others"
+                        + advice(", unless the job has ", "fenced", kind);
             case WAITING_FOR_NODE ->
                 "it waits for the run of a node that does not respond. The wait ends with the run's timeout. If that node has ended for good, use the action cancel-job";
             case MISSED ->
-                "no leader could start it in time. Start it with the action rerun-job or run-job, or set "
-                        + option("catchUp", keyed);
+                "no leader could start it in time. Start it with the action rerun-job or run-job"
+                        + advice(", or set ", "catchUp", kind);
             case FAILED ->
-                "its last run failed. Fix the cause, and repeat the run with the action rerun-job or run-job"
+                "its last run failed on node " + node
+                        + ". Fix the cause, and repeat the run with the action rerun-job or run-job"
                         + (keyed ? ", or all failed keys with rerun-keys" : "");
             case TIMED_OUT ->
-                "its last run timed out. Find out what it waited for, or increase " + option("timeout", keyed);
+                "its last run timed out on node " + node + ". Find out what it waited for"
+                        + advice(", or increase ", "timeout", kind);
             case INTERRUPTED ->
-                "its last run was interrupted. Check whether its work was done, or set "
-                        + option("rerunInterrupted", keyed);
+                "its last run was interrupted. Check whether its work was done"
+                        + advice(", or set ", "rerunInterrupted", kind);
             case SKIPPED ->
                 "other advice or its scheduler skipped its last run. If the method has @Exclusive or"
                         + " @SchedulerLock, check who holds the lock. Otherwise check the scheduler's task decorator and"
                         + " concurrency limit";
             case INVALID_KEY ->
                 "the key is invalid and does not run. Correct it in the data that the key supplier reads";
-            case KEYS_NOT_LISTED -> "this node cannot list all of its keys, and continues with those that it has";
+            case KEYS_NOT_LISTED ->
+                "node " + node + " cannot list all of its keys, and continues with those that it has";
         };
     }
 }
