@@ -15,7 +15,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The private fields and protected getters of other libraries that this one uses, because no public method has their effect. Each is found among the
+ * The non-public fields and methods of other libraries that this one uses, because no public method has their effect. Each is found among the
  * superclasses of an object, so no optional library is loaded. Callers check for a member at startup. Thread-safe.
  */
 @SuppressWarnings("ImmutableEnumChecker")
@@ -49,6 +49,9 @@ public enum NonPublicMember {
 
     /** What Spring gives to the application as the connection of its transaction. */
     HELD_CONNECTION("currentConnection", "org.springframework.jdbc.datasource.ConnectionHolder"),
+
+    /** The threshold of the leak detection applies to a whole pool. */
+    HIKARI_CANCEL_LEAK_TASK("cancelLeakTask()", "com.zaxxer.hikari.pool.ProxyConnection"),
 
     MARIADB_CLIENT("currentClient", "org.mariadb.jdbc.client.impl.MultiPrimaryClient"),
 

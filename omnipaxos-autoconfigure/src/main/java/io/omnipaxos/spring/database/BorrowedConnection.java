@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.database;
 
 import io.omnipaxos.internal.jdbc.LockWaits;
+import io.omnipaxos.internal.reflection.NonPublicMember;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.JdbcUtils;
 
 /** A connection in auto-commit mode, with the settings to restore before it returns to its pool. Every method may block. */
@@ -71,6 +73,8 @@ final class BorrowedConnection {
         this.platform = Platform.of(metaData.getDatabaseProductName());
         this.driverName = String.valueOf(metaData.getDriverName());
         this.lockWaits = platform.cancelsByNumber() ? LockWaits.limit(connection, timeout.toSeconds()) : null;
+        // The connection is kept on purpose.
+        Object unused = NonPublicMember.HIKARI_CANCEL_LEAK_TASK.read(DataSourceUtils.getTargetConnection(connection));
     }
 
     /** Takes over a connection, and closes it if it cannot be prepared. */
