@@ -285,6 +285,8 @@ class ExternalLockSimulationTests {
 
     @Test
     void aRunHasNoTokenAndAHandoverDoesNotReportItAsInterrupted() {
+        // The run may have extended its lock.
+        lock.atMost = 10_000;
         start(node -> node.cron(MINUTELY));
         List<Object> seen = new ArrayList<>();
         first.work = () -> {
@@ -335,6 +337,59 @@ class ExternalLockSimulationTests {
 
         assertThat(String.join(" ", cluster.starts())).isEqualTo(starts);
         assertThat(cluster.record().totals().missed()).isEqualTo(missed);
+    }
+
+    @Test
+    void aLateRunDoesNotHoldTheLockAtTheTimeOfAnotherJob() {
+        lock.atLeast = 30_000;
+        lock.nextTimeOfOtherJob = Instant.parse("2027-01-01T00:01:30Z").toEpochMilli();
+        start(node -> node.cron(MINUTELY));
+        restartAllAfter("36s", MINUTELY);
+        cluster.pass("15s");
+
+        assertThat(cluster.started).isEmpty();
+    }
+
+    @Test
+    void aLateRunThatReachesTheLockAfterItsDeadlineIsMissed() {
+        lock.maxDelay = 20_000;
+        start(node -> node.cron(MINUTELY));
+        restartAllAfter("36s", MINUTELY);
+        var withLock = second.advice;
+        second.advice = method -> {
+            cluster.pass("20s");
+            withLock.accept(method);
+        };
+        cluster.pass("30s");
+
+        assertThat(cluster.record().totals()).isEqualTo(new Totals(0, 0, 1, 0));
+    }
+
+    @Test
+    void aTenantIsServedAlthoughAnotherNodeHasBegunTheNextTime() {
+        lock.atMost = 1000;
+        start(node -> node.cron(MINUTELY));
+        first.callsOfTimer = 2;
+        first.work = () -> {
+            first.work = () -> {};
+            cluster.pass("70s");
+        };
+        cluster.pass("40s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:02:00", "00:01:00");
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void aShutdownDoesNotWaitForARunWhoseStartAPauseHasOvertaken() {
+        start(node -> node.cron(MINUTELY));
+        first.faults = () -> Fault.STALLED;
+        cluster.pass("29s");
+        assertThat(first.jobs.node().owesResults(Long.MAX_VALUE)).isTrue();
+
+        second.jobs.pause(SimulatedCluster.JOB).join();
+        first.commitStalled();
+        assertThat(first.jobs.node().owesResults(Long.MAX_VALUE)).isFalse();
     }
 
     @Test

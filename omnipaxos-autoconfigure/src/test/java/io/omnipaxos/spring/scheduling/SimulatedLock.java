@@ -20,6 +20,7 @@ final class SimulatedLock {
     long atMost = 600_000;
     long maxDelay = Schedule.NEVER;
     long takenAt = Schedule.LONG_AGO;
+    long nextTimeOfOtherJob = Schedule.NEVER;
     long heldUntil = Schedule.LONG_AGO;
 
     private final SimulatedCluster cluster;
@@ -33,7 +34,7 @@ final class SimulatedLock {
     /** Adds a node that has adopted the method. */
     SimulatedNode node() {
         SimulatedNode node = cluster.node();
-        ExternalLock limits = new ExternalLock(atLeast, atMost, maxDelay, takenAt);
+        ExternalLock limits = new ExternalLock(atLeast, atMost, maxDelay, takenAt, () -> nextTimeOfOtherJob);
         node.options = new JobOptions(SimulatedCluster.JOB, "name", false, false, Duration.ZERO, false, false, limits);
         node.advice = method -> call(node, method);
         cluster.inContact.add(node.pid);

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.engine;
 
 import io.omnipaxos.service.job.RunRecord;
+import java.util.function.LongSupplier;
 
 /**
  * The lock of another library, which alone keeps the runs of a job apart. Every node tries such a job on its own timer, without a token.
@@ -9,8 +10,10 @@ import io.omnipaxos.service.job.RunRecord;
  * @param atMostMillis after how long the lock expires although the run continues, or {@link Schedule#NEVER}
  * @param maxDelayMillis the delay up to which a late run cannot repeat one that is not recorded, or {@link Schedule#NEVER}
  * @param takenAt when the lock was last taken before this node declared the job, or {@link Schedule#LONG_AGO}
+ * @param nextTime the next cron time of any job that shares the lock, or {@link Schedule#NEVER}
  */
-public record ExternalLock(long atLeastMillis, long atMostMillis, long maxDelayMillis, long takenAt) {
+public record ExternalLock(
+        long atLeastMillis, long atMostMillis, long maxDelayMillis, long takenAt, LongSupplier nextTime) {
 
     /** Of the named leaderships of these jobs. */
     public static final String NAME_PREFIX = "shedlock:";
@@ -22,7 +25,7 @@ public record ExternalLock(long atLeastMillis, long atMostMillis, long maxDelayM
     public static final String ANY_TIMER = "any node's timer";
 
     /** Whether a run that continues keeps no other one from starting. */
-    boolean hasExpired(RunRecord run, long now) {
+    public boolean hasExpired(RunRecord run, long now) {
         return now - run.claim().startedAt() >= atMostMillis;
     }
 

@@ -313,7 +313,12 @@ public final class JobMachine {
                 || runs.writeResult()) {
             return;
         }
-        boolean mayStart = writes && !locked && tenure.isAdmitting() && adoption.owns(record) && timeouts.allowsRun();
+        boolean mayStart = writes
+                && !locked
+                && !observed.hasLock(policy.externalLock())
+                && tenure.isAdmitting()
+                && adoption.owns(record)
+                && timeouts.allowsRun();
         for (JobTimer timer : timers) {
             JobCommand.Start start = mayStart ? planner.nextStart(timer, record) : null;
             if (start == null) {

@@ -128,7 +128,8 @@ final class LockAttempts {
     /** A late run must not hold the lock when the next time is due. */
     private void tryLate(long time, long next, JobRecord job, ExternalLock lock, JobLeadership tenure) {
         long holds = Math.max(lock.atLeastMillis(), OverdueRule.longestSuccess(job.runs()));
-        long deadline = Math.min(time + lock.maxDelayMillis(), next - holds - MARGIN_MILLIS);
+        long deadline = Math.min(
+                time + lock.maxDelayMillis(), Math.min(next, lock.nextTime().getAsLong()) - holds - MARGIN_MILLIS);
         if (tenure.isAdmitting() && tenure.now() <= deadline) {
             late = time;
             step.emit(new Effect.TryLate(timer, time, deadline));

@@ -4,6 +4,7 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.Turn;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -45,11 +46,14 @@ final class LockHolders {
         return Math.abs(tenure.now() - silentSince.getOrDefault(run.id(), tenure.now())) >= SILENCE_MILLIS;
     }
 
-    /** Whether a run is at work with the lock. */
+    /** Whether a run is at work with the lock. It may have extended the lock, unless a later run has started or an operator asks for one. */
     boolean isLocked(JobRecord record) {
         ExternalLock lock = policy.externalLock();
+        List<RunRecord> runs = record.runs();
         return lock != null
-                && record.runs().stream()
-                        .anyMatch(run -> run.isRunning() && !isLost(run) && !lock.hasExpired(run, tenure.now()));
+                && runs.stream()
+                        .filter(run -> run.isRunning() && !isLost(run))
+                        .anyMatch(run -> !lock.hasExpired(run, tenure.now())
+                                || (run.equals(runs.get(runs.size() - 1)) && !JobPlanner.isRequested(record)));
     }
 }

@@ -36,7 +36,7 @@ final class ObservedRuns {
         /** Null if the run has failed before it had the lock. */
         final @Nullable Schedule schedule;
 
-        /** Has the id of the latest start that was sent, whose sequence is 0 if there was none. */
+        /** Has the id of the latest start that may be in the log, or else the sequence 0. */
         RunRecord run;
 
         boolean awaitsAnswer;
@@ -48,7 +48,11 @@ final class ObservedRuns {
         Observed(RunRef ref, @Nullable Schedule schedule, Claim claim) {
             this.ref = ref;
             this.schedule = schedule;
-            this.run = RunRecord.running(new Turn(0, 0), claim);
+            this.run = RunRecord.running(ref.id(), claim);
+        }
+
+        void identify(Turn id) {
+            run = new RunRecord(id, run.claim(), run.outcome(), run.durationMillis(), run.error(), false);
         }
 
         boolean isUnwritten() {
@@ -130,6 +134,7 @@ final class ObservedRuns {
             if (own != null) {
                 // A scheduler can make further calls.
                 own.run = RunRecord.running(own.run.id(), own.run.claim());
+                own.resultWritten = false;
             }
             return;
         }
@@ -196,9 +201,7 @@ final class ObservedRuns {
             JobCommand command = commandOf(own, record);
             if (command != null) {
                 if (command instanceof JobCommand.Start start) {
-                    RunRecord run = own.run;
-                    own.run = new RunRecord(
-                            start.turn(), run.claim(), run.outcome(), run.durationMillis(), run.error(), false);
+                    own.identify(start.turn());
                 }
                 writing = own;
                 writer.writeObserved(command);
@@ -259,7 +262,11 @@ final class ObservedRuns {
         }
         boolean advances = result != Input.Written.UNKNOWN;
         if (command instanceof JobCommand.Start start) {
-            own.startWritten |= result == Input.Written.ACCEPTED;
+            own.startWritten |= result == Input.Written.ACCEPTED
+                    || step.view().record().runs().stream().anyMatch(own::is);
+            if (advances && !own.startWritten) {
+                own.identify(own.ref.id());
+            }
             advances &= step.view().record().turn().sequence() != start.turn().sequence() - 1;
         } else {
             own.resultWritten = advances && command.equals(finishOf(own.run));
@@ -269,6 +276,14 @@ final class ObservedRuns {
     }
 
     // For operators
+
+    /** Whether a run of this node, which may have no record, would make the lock refuse a requested one. */
+    boolean hasLock(@Nullable ExternalLock lock) {
+        return lock != null
+                && runs.stream()
+                        .anyMatch(own -> own.run.isRunning()
+                                && !lock.hasExpired(own.run, step.view().now()));
+    }
 
     /** Adds the runs of this node that the record lacks, and replaces those whose state it lacks. */
     List<RunRecord> with(List<RunRecord> recorded) {

@@ -95,11 +95,7 @@ final class OverdueRule {
             waitingSince = Schedule.NEVER;
             return null;
         }
-        long pid = latest.stream()
-                .filter(run -> observed && run.isRunning())
-                .mapToLong(run -> run.claim().node())
-                .findFirst()
-                .orElse(leader == null ? 0 : leader.pid());
+        long pid = observed ? step.view().pid() : leader == null ? 0 : leader.pid();
         if (wait != null && !wait.alive()) {
             waitingSince = Schedule.NEVER;
             return delay(Cause.WAITING_FOR_NODE, wait.claim().startedAt(), timers.get(0), pid);

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.jobs.report;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.engine.Assessment;
+import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
@@ -38,7 +39,7 @@ final class Problems {
         }
 
         static Kind ofMethod(String leadership) {
-            return leadership.startsWith("shedlock:") ? OTHER : LEADER_ONLY;
+            return leadership.startsWith(ExternalLock.NAME_PREFIX) ? OTHER : LEADER_ONLY;
         }
     }
 
@@ -116,7 +117,7 @@ final class Problems {
             case SCHEDULER_BUSY ->
                 keyed
                         ? "all threads of its keyed job are busy on node " + node
-                                + ". Increase KeyedJobOptions.concurrency(), or end the runs that" + " hold them"
+                                + ". Increase KeyedJobOptions.concurrency(), or end the runs that hold them"
                         : "its scheduler has no free thread on node " + node
                                 + ". Increase spring.task.scheduling.pool.size or the scheduler's"
                                 + " concurrency limit, or end the task that holds the thread";

@@ -20,24 +20,34 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class LockAttempt implements JobWork {
 
+    /** For how long a further call of the scheduler can be expected. */
+    static final long LINGER_MILLIS = 500;
+
     private final Job job;
     private final JobTask task;
-    private final boolean late;
+    private final long deadline;
     private final boolean expectsSeveralCalls;
     private final RunRef ref;
     private final Run run;
 
+    private final AtomicInteger callsOfScheduler = new AtomicInteger();
     private final AtomicInteger calls = new AtomicInteger();
     private final AtomicBoolean taken = new AtomicBoolean();
     private final CompletableFuture<Written> answer = new CompletableFuture<>();
 
     private volatile boolean leftOut;
 
-    /** @param expectsSeveralCalls whether the timer's previous attempt had several */
-    LockAttempt(Job job, TimerBinding timer, long time, boolean late, boolean expectsSeveralCalls) {
+    /** Whether it is left out although its time may not have run. */
+    private volatile boolean staysOpen;
+
+    /**
+     * @param deadline by when a late attempt must reach the lock; {@link Schedule#NEVER} for that of a timer
+     * @param expectsSeveralCalls whether the timer's previous attempt had several
+     */
+    LockAttempt(Job job, TimerBinding timer, long time, long deadline, boolean expectsSeveralCalls) {
         this.job = job;
         this.task = timer.task();
-        this.late = late;
+        this.deadline = deadline;
         this.expectsSeveralCalls = expectsSeveralCalls;
         this.ref = RunRef.observed(timer.id(), claim(time, job.clock().millis(), 1));
         this.run = new Run(
@@ -62,35 +72,42 @@ public final class LockAttempt implements JobWork {
     }
 
     /** Decides once whether the time is tried. Calls no code of the application. */
-    LockAttempt begin(long deadline) {
+    LockAttempt begin() {
         Schedule schedule = task.spec().schedule();
-        boolean isOpen =
-                job.clock().millis() > deadline || job.read((machine, view) -> machine.isLeftToLeader(view, schedule));
-        leftOut = isOpen || !job.read((machine, view) -> machine.mayTry(view, schedule, time()));
-        if (leftOut) {
-            job.submit(new Input.LockTried(ref.timer(), time(), late, !isOpen));
-        }
+        staysOpen = job.read((machine, view) -> machine.isLeftToLeader(view, schedule));
+        leftOut = staysOpen || !job.read((machine, view) -> machine.mayTry(view, schedule, time()));
         run.begin();
         return this;
     }
 
     /** Calls the method on this thread. A failure reaches the scheduler. */
     void proceed() {
-        if (!leftOut) {
-            try {
+        int number = callsOfScheduler.incrementAndGet();
+        try {
+            if (!leftOut) {
                 run.call();
-            } finally {
-                run.expectNoCalls();
             }
+        } finally {
+            if (expectsSeveralCalls) {
+                job.ticker().environment().thread().schedule(LINGER_MILLIS, () -> endAfter(number));
+            } else {
+                endAfter(number);
+            }
+        }
+    }
+
+    private void endAfter(int call) {
+        if (callsOfScheduler.get() == call) {
+            run.expectNoCalls();
         }
     }
 
     private void changed() {
         if (run.state().isOver()) {
-            boolean decided = taken.get() || run.failure() == null;
-            job.submit(new Input.LockTried(ref.timer(), time(), late, decided));
+            boolean decided = taken.get() || (run.failure() == null && !staysOpen);
+            job.submit(new Input.LockTried(ref.timer(), time(), isLate(), decided));
             // A late attempt is repeated until its time is reported as missed.
-            if (taken.get() || (!decided && !late)) {
+            if (taken.get() || (run.failure() != null && !isLate())) {
                 job.changed(ref, run);
             }
             answer.complete(Written.UNKNOWN);
@@ -104,7 +121,7 @@ public final class LockAttempt implements JobWork {
     }
 
     boolean hasSeveralCalls() {
-        return calls.get() > 1;
+        return calls.get() > 1 || callsOfScheduler.get() > 1;
     }
 
     void answer(Written start) {
@@ -115,12 +132,15 @@ public final class LockAttempt implements JobWork {
 
     /** Whether the leader makes it after the timers. */
     public boolean isLate() {
-        return late;
+        return deadline != Schedule.NEVER;
     }
 
     /** Returns whether the call may try the lock. */
     public boolean beforeLock() {
-        calls.incrementAndGet();
+        if (calls.incrementAndGet() == 1 && job.clock().millis() > deadline) {
+            staysOpen = true;
+            leftOut = true;
+        }
         return !leftOut;
     }
 

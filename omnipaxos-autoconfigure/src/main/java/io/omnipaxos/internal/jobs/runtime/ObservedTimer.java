@@ -15,7 +15,12 @@ final class ObservedTimer {
     private final Job job;
     private final TimerBinding timer;
 
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<@Nullable Call> previousCall = new ThreadLocal<>();
+
     private @Nullable LockAttempt latest;
+
+    private record Call(LockAttempt attempt, long end) {}
 
     ObservedTimer(Job job, TimerBinding timer) {
         this.job = job;
@@ -25,16 +30,31 @@ final class ObservedTimer {
     void fire() {
         long now = job.clock().millis();
         job.ticker().patience().awaitRecords();
-        attemptAt(now).proceed();
+        CronSchedule cron = timer.task().spec().schedule() instanceof CronSchedule own ? own : null;
+        if (cron == null) {
+            new LockAttempt(job, timer, now, Schedule.NEVER, false).begin().proceed();
+            return;
+        }
+        long time = timeAt(cron, now);
+        Call previous = previousCall.get();
+        // Spring fires for no time that has passed during a call, so a scheduler continues with its next tenant.
+        boolean continues = previous != null
+                && time <= previous.end()
+                && Math.abs(now - previous.end()) < LockAttempt.LINGER_MILLIS
+                && !job.record().paused();
+        LockAttempt attempt = previous != null && continues ? previous.attempt() : attemptFor(time);
+        try {
+            attempt.proceed();
+        } finally {
+            previousCall.set(new Call(attempt, job.clock().millis()));
+        }
     }
 
     /** The calls for one cron time share an attempt. */
-    private synchronized LockAttempt attemptAt(long now) {
-        CronSchedule cron = timer.task().spec().schedule() instanceof CronSchedule own ? own : null;
-        long time = cron == null ? now : timeAt(cron, now);
-        if (latest == null || cron == null || latest.time() != time) {
-            latest = new LockAttempt(job, timer, time, false, latest != null && latest.hasSeveralCalls())
-                    .begin(Schedule.NEVER);
+    private synchronized LockAttempt attemptFor(long time) {
+        if (latest == null || latest.time() != time) {
+            latest = new LockAttempt(job, timer, time, Schedule.NEVER, latest != null && latest.hasSeveralCalls())
+                    .begin();
         }
         return latest;
     }
@@ -49,7 +69,7 @@ final class ObservedTimer {
     /** Calls the application's scheduler. */
     void tryLate(long time, long deadline) {
         Supplier<LockAttempt> attempt =
-                SingletonSupplier.of(() -> new LockAttempt(job, timer, time, true, false).begin(deadline));
+                SingletonSupplier.of(() -> new LockAttempt(job, timer, time, deadline, false).begin());
         try {
             Launcher.Launch unused =
                     timer.task().launcher().launch(() -> attempt.get().proceed(), () -> {});

@@ -5,8 +5,11 @@ import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -14,6 +17,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /** One lock name, and the jobs of this node that take it. Keeps their late runs from repeating a run that has no record. Thread-safe. */
 final class AdoptedLock {
@@ -31,6 +36,7 @@ final class AdoptedLock {
     private final LockProvider provider;
     private final @Nullable LockTable table;
     private final long markerMillis;
+    private final List<Trigger> triggers = new CopyOnWriteArrayList<>();
 
     /** The {@linkplain LockTable#stamp stamp} of this node's last late run, if it could be read. */
     private volatile long ownStamp = Schedule.LONG_AGO;
@@ -68,6 +74,18 @@ final class AdoptedLock {
         return ExternalLock.NAME_PREFIX
                 + jobs.get(0)
                 + (jobs.size() == 1 ? "" : "+" + Integer.toHexString(jobs.hashCode()));
+    }
+
+    void addTrigger(Trigger trigger) {
+        triggers.add(trigger);
+    }
+
+    /** See {@link ExternalLock#nextTime}. */
+    long nextTime() {
+        return triggers.stream()
+                .flatMap(trigger -> Stream.ofNullable(trigger.nextExecution(new SimpleTriggerContext())))
+                .mapToLong(Instant::toEpochMilli)
+                .reduce(Schedule.NEVER, Math::min);
     }
 
     /** Called with the lock. An old replica can take it a millisecond after a late run, so only the row tells the two apart. */

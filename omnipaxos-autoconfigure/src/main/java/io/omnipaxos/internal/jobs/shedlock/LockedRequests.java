@@ -63,7 +63,8 @@ record LockedRequests(String job, NodeJobs node, AdoptedLock lock, ExternalLock 
             long heldUntil = table.heldUntil(lock.name());
             // A column may round the end of a released lock up to the next second.
             if ((rerun || wasSkipped)
-                    && runs.stream().noneMatch(RunRecord::isRunning)
+                    && runs.stream()
+                            .noneMatch(run -> run.isRunning() && !limits.hasExpired(run, System.currentTimeMillis()))
                     && heldUntil > System.currentTimeMillis() + 1000) {
                 return heldUntil;
             }

@@ -160,7 +160,11 @@ public final class ShedLockAdoption {
                 atLeast,
                 isKeptAlive ? Schedule.NEVER : configuration.getLockAtMostFor().toMillis(),
                 maxDelay,
-                table == null ? Schedule.LONG_AGO : table.takenAt(lock.name()));
+                table == null ? Schedule.LONG_AGO : table.takenAt(lock.name()),
+                lock::nextTime);
+        if (task instanceof CronTask cron) {
+            lock.addTrigger(cron.getTrigger());
+        }
         // Declaring the name makes this node a candidate, so it comes last.
         Leadership unused = beans.getBean(Leaderships.class).get(lock.leadership());
         method.adopt(lock);

@@ -2,15 +2,15 @@ package io.omnipaxos.internal.jobs.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.report.Problems.Kind;
-import io.omnipaxos.internal.jobs.shedlock.AdoptionSettings;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ProblemsTests {
 
-    private static final Kind ADOPTED = Kind.ofMethod(AdoptionSettings.NAME_PREFIX + "send");
+    private static final Kind ADOPTED = Kind.ofMethod(ExternalLock.NAME_PREFIX + "send");
 
     @ParameterizedTest
     @EnumSource(names = {"FAILED", "TIMED_OUT", "STILL_RUNNING", "SCHEDULER_BUSY", "ABANDONED_RUNS"})
