@@ -1,168 +1,284 @@
 package io.omnipaxos.faults;
 
-import static org.awaitility.Awaitility.await;
-
 import io.omnipaxos.faults.adoption.Execution;
 import io.omnipaxos.faults.adoption.LockedJob;
+import io.omnipaxos.faults.adoption.Refusal;
+import io.omnipaxos.faults.adoption.Step;
+import io.omnipaxos.faults.adoption.Step.Kind;
 import io.omnipaxos.faults.adoption.Tally;
-import io.omnipaxos.faults.check.Progress;
+import io.omnipaxos.faults.cluster.Database;
 import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.Release;
+import io.omnipaxos.faults.node.Condition;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Phaser;
+import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Rolls the library into a ShedLock application, back, and in again. The control never adds the library. */
+/**
+ * Rolls the library into a ShedLock application, back, and in again. The control never adds the library. Both clusters
+ * begin each step at the same instant, so they have the same cron times and the same load. Durations are in milliseconds.
+ */
 final class AdoptionScenario {
 
-    /** The offset from a time of the long job at which it runs alone, so that a fault hits the same work in the control. */
-    private static final long IN_RUN = 3_000;
+    /** A step begins this long before a time of the long job, when no cron job runs. */
+    private static final long LEAD = 800;
 
-    /** The offset at which no cron job runs, even if the long job began late. */
-    private static final long BETWEEN_RUNS = 11_000;
+    /** From the start of a step until the long job runs alone. */
+    private static final long IN_RUN = 4_000;
 
-    /** The least time between the end of a step and the next one. */
-    private static final long CALM = 6_000;
+    /** From the start of a step until its fault ends. The overdue runs then end before their next times. */
+    private static final long HEALED = LEAD + 13_000;
+
+    /** From the start of a step until the runs of its first three times have begun. */
+    private static final long THREE_TIMES = 11_300;
+
+    /** HikariCP waits up to 5 s before it connects again, and an overdue run then keeps its lock for up to 2 s. */
+    private static final long RECONNECTION = 7_000;
 
     private final Run run;
-    private final List<Long> strikes = new ArrayList<>();
+    private final Release update;
+    private final Meeting meeting;
+    private final JdbcTemplate jdbc;
+    private final List<Step> steps = new ArrayList<>();
+    private long began;
 
-    private AdoptionScenario(Run run) {
+    private AdoptionScenario(Run run, Release update, Meeting meeting) {
         this.run = run;
+        this.update = update;
+        this.meeting = meeting;
+        this.jdbc = run.cluster().database().jdbc();
     }
 
     /** Throws an {@link AssertionError} if a job does worse with adoption than in the control. */
-    static void compare(Settings settings) throws IOException {
-        Tally control = record(settings, "control", Release.absent());
-        Tally adopted = record(settings, "adopted", Release.current());
-        System.out.println("ShedLock alone / with adoption\n\n" + adopted.table(control));
-        List<String> violations = adopted.violations(control);
+    static void compare(Settings settings) {
+        Meeting meeting = new Meeting();
+        CompletableFuture<Tally> control = start(settings, "control", Release.absent(), meeting);
+        CompletableFuture<Tally> adopted = start(settings, "adopted", Release.current(), meeting);
+        CompletableFuture.allOf(control, adopted).join();
+        System.out.println("ShedLock alone / with adoption\n\n" + adopted.join().tables(control.join()));
+        List<String> violations = adopted.join().violations(control.join());
         if (!violations.isEmpty()) {
             throw new AssertionError(String.join("\n", violations) + "\nRepeat with " + settings);
         }
     }
 
-    static Tally record(Settings settings, String name, Release update) throws IOException {
-        return Scenario.onNewCluster(settings, name, run -> {
-            Execution.createTable(run.cluster().database().jdbc());
-            Tally tally = new AdoptionScenario(run).rollOutTwice(update);
-            Files.write(
-                    run.cluster().directory().resolve("executions"),
-                    tally.executions().stream().map(Execution::toString).toList());
-            return tally;
-        });
+    private static CompletableFuture<Tally> start(Settings settings, String name, Release update, Meeting meeting) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return Scenario.onNewCluster(
+                                settings, name, run -> new AdoptionScenario(run, update, meeting).record());
+                    } catch (IOException failure) {
+                        throw new CompletionException(failure);
+                    } finally {
+                        meeting.arriveAndDeregister();
+                    }
+                },
+                task -> new Thread(task, name).start());
     }
 
-    private Tally rollOutTwice(Release update) throws IOException, SQLException {
-        List<Node> nodes = run.cluster().nodes();
-        Node first = run.anyOf(nodes);
-        Node second = run.cluster().nodesExcept(first).get(0);
-        Release original = Release.absent();
-        nodes.forEach(node -> node.install(original));
-        run.start(nodes);
-        long from = System.currentTimeMillis();
-
-        deploy(first, update);
-        restartDatabase();
-        killBetweenRuns(first);
-        deploy(second, update);
-        killInRun();
-        killBetweenRuns(first);
-        restartDatabase();
-        pauseInRun();
-
-        Node busy = awaitLongRun();
-        replace(busy, original);
-        killInRun();
-        deploy(run.cluster().nodesExcept(busy).get(0), original);
-
-        deploy(second, update);
-        pauseInRun();
-        deploy(first, update);
-
-        long until = awaitOffset(BETWEEN_RUNS);
+    private Tally record() throws IOException, SQLException {
+        Execution.createTable(jdbc);
+        Refusal.createTable(jdbc);
+        play();
         // The last times may still run late.
         run.proceed(1);
-        return new Tally(executions(), strikes, from, until);
+        Tally tally = new Tally(Execution.read(jdbc), Refusal.read(jdbc), steps);
+        save("executions", tally.executions());
+        save("refusals", tally.refusals());
+        save("steps", steps);
+        return tally;
     }
 
-    private void deploy(Node node, Release release) throws IOException {
-        awaitOffset(BETWEEN_RUNS);
-        replace(node, release);
+    private void save(String file, List<?> rows) throws IOException {
+        Files.write(
+                run.cluster().directory().resolve(file),
+                rows.stream().map(Object::toString).toList());
     }
 
-    private void replace(Node node, Release release) throws IOException {
-        strike("deploys " + node.name() + " with the library " + release.name());
+    private void play() throws IOException, SQLException {
+        Node first = run.anyOf(nodes());
+        Node second = other(first);
+        nodes().forEach(node -> node.install(Release.absent()));
+        run.start(nodes());
+        awaitNextStep();
+
+        deploy("first replica adopted", first, update);
+        restartDatabase("database restart, mixed");
+        deploy("second replica adopted", second, update);
+
+        impair("one pool exhausted", Kind.STALL, Condition.EXHAUSTED_POOL, List.of(first));
+        failMethods("methods fail on the slower replica", second, second);
+        failMethods("methods fail on the faster replica", first, second);
+        impair("both schedulers busy", Kind.ORDERLY, Condition.BUSY_SCHEDULER, nodes());
+        impair("one scheduler busy", Kind.ORDERLY, Condition.BUSY_SCHEDULER, List.of(second));
+        lockTables();
+        killInRun("kill");
+        restartDatabase("database restart");
+        pauseInRun("pause");
+
+        Node busy = awaitLongRun();
+        deploy("first rollback, in a run", busy, Release.absent());
+        killInRun("kill, mixed");
+        deploy("second rollback", other(busy), Release.absent());
+        deploy("one replica adopted again", second, update);
+        pauseInRun("pause, mixed");
+    }
+
+    private void deploy(String name, Node node, Release release) throws IOException {
+        long struck = System.currentTimeMillis();
         run.stop(List.of(node));
         node.install(release);
         run.start(List.of(node));
+        endStep(name, Kind.ORDERLY, struck, began, List.of(other(node)));
     }
 
-    private void killBetweenRuns(Node node) throws IOException {
-        awaitOffset(BETWEEN_RUNS);
-        kill(node, "between runs");
+    private void impair(String name, Kind kind, Condition condition, List<Node> victims) throws IOException {
+        for (Node node : victims) {
+            node.activate(condition);
+        }
+        long struck = System.currentTimeMillis();
+        proceedUntil(began + HEALED);
+        for (Node node : victims) {
+            node.deactivate(condition);
+        }
+        endStep(name, kind, struck, began, nodes());
     }
 
-    private void killInRun() throws IOException {
-        kill(awaitLongRun(), "in a run");
+    /** One replica asks later for each lock, so that the same replica wins in both clusters. */
+    private void failMethods(String name, Node sick, Node slower) throws IOException {
+        sick.activate(Condition.FAILING_METHODS);
+        slower.activate(Condition.SLOW_LOCKING);
+        proceedUntil(began + THREE_TIMES);
+        sick.deactivate(Condition.FAILING_METHODS);
+        slower.deactivate(Condition.SLOW_LOCKING);
+        endStep(name, Kind.ORDERLY, began, began, nodes());
     }
 
-    private void kill(Node node, String when) throws IOException {
-        strike("kills " + node.source() + " " + when);
-        node.process().kill();
-        run.start(List.of(node));
+    private void lockTables() throws SQLException {
+        Database database = run.cluster().database();
+        try (Connection connection = jdbc.getDataSource().getConnection();
+                Statement statement = connection.createStatement()) {
+            // The library may take its locks in another order.
+            statement.execute("SET lock_timeout = 300");
+            connection.setAutoCommit(false);
+            Run.polling("the library's tables are locked")
+                    .pollDelay(Duration.ZERO)
+                    .ignoreExceptionsInstanceOf(SQLException.class)
+                    .untilAsserted(() -> {
+                        connection.rollback();
+                        statement.execute("LOCK TABLE "
+                                + String.join(", ", database.tables().withKeys()));
+                    });
+            proceedUntil(began + HEALED);
+        }
+        endStep("library's tables locked", Kind.LOG_OUTAGE, began, began, nodes());
     }
 
-    private void pauseInRun() {
+    private void killInRun(String name) throws IOException {
         Node node = awaitLongRun();
-        strike("pauses " + node.source());
-        node.process().pause();
-        run.proceed(1.5, 2);
-        node.process().resume();
+        node.process().kill();
+        long struck = System.currentTimeMillis();
+        run.start(List.of(node));
+        proceedUntil(struck + LockedJob.LOCK_AT_MOST);
+        endStep(name, Kind.STALL, struck, began, List.of(other(node)));
     }
 
-    private void restartDatabase() throws IOException, SQLException {
-        awaitLongRun();
-        strike("restarts the database");
-        Fault.DATABASE_OUTAGE.inject(run);
+    private void pauseInRun(String name) {
+        Node node = awaitLongRun();
+        node.process().pause();
+        long struck = System.currentTimeMillis();
+        proceedUntil(began + HEALED);
+        node.process().resume();
+        endStep(name, Kind.OUTAGE, struck, began, List.of(node, other(node)));
+    }
+
+    private void restartDatabase(String name) {
+        proceedUntil(began + IN_RUN);
+        run.cluster().database().server().stop();
+        long struck = System.currentTimeMillis();
+        run.proceed(1.2);
+        run.cluster().database().server().start();
+        long reconnected = meeting.attend() + RECONNECTION;
+        proceedUntil(Math.max(reconnected + IN_RUN, struck + LockedJob.LOCK_AT_MOST));
+        endStep(name, Kind.OUTAGE, struck, reconnected, nodes());
     }
 
     /** Waits until the long job runs alone, and returns its node. */
     private Node awaitLongRun() {
-        return await("the long job runs")
-                .atMost(Progress.BOUND)
-                .until(() -> longRunner(LockedJob.LONG.timeAt(awaitOffset(IN_RUN))), Optional::isPresent)
+        // Reads ahead, so that the query does not delay the fault.
+        proceedUntil(began + IN_RUN - LEAD);
+        String replica = Execution.read(jdbc).stream()
+                .filter(execution -> execution.job() == LockedJob.LONG)
+                .reduce((earlier, later) -> later)
+                .orElseThrow()
+                .replica();
+        proceedUntil(began + IN_RUN);
+        return nodes().stream()
+                .filter(node -> node.name().equals(replica))
+                .findFirst()
                 .orElseThrow();
     }
 
-    private Optional<Node> longRunner(long time) {
-        return executions().stream()
-                .filter(execution ->
-                        execution.job() == LockedJob.LONG && LockedJob.LONG.timeAt(execution.began()) == time)
-                .flatMap(execution -> run.cluster().nodes().stream()
-                        .filter(node -> node.source().equals(execution.source())))
-                .findFirst();
+    private void endStep(String name, Kind kind, long struck, long from, List<Node> survivors) {
+        awaitNextStep();
+        nodes().forEach(Run::requireAlive);
+        Step step = new Step(
+                name,
+                kind,
+                struck,
+                from,
+                began,
+                survivors.stream().map(Node::source).toList());
+        steps.add(step);
+        System.out.println(Thread.currentThread().getName() + ": " + step);
     }
 
-    /** Lets the jobs run until an offset from a time of the long job, and returns that instant. */
-    private static long awaitOffset(long offset) {
-        long now = System.currentTimeMillis();
-        long instant = LockedJob.LONG.timeAfter(now + CALM - offset) + offset;
-        Run.proceed(Duration.ofMillis(instant - now));
-        return instant;
+    private void awaitNextStep() {
+        began = LockedJob.LONG.timeAfter(meeting.attend() + LEAD) - LEAD;
+        proceedUntil(began);
     }
 
-    private void strike(String description) {
-        long now = System.currentTimeMillis();
-        strikes.add(now);
-        System.out.println(now + " " + description);
+    private static void proceedUntil(long instant) {
+        Run.proceed(Duration.ofMillis(Math.max(0, instant - System.currentTimeMillis())));
     }
 
-    private List<Execution> executions() {
-        return Execution.read(run.cluster().database().jdbc());
+    private List<Node> nodes() {
+        return run.cluster().nodes();
+    }
+
+    private Node other(Node node) {
+        return run.cluster().nodesExcept(node).get(0);
+    }
+
+    /** Keeps the two clusters in step. If one fails, the other goes on alone. */
+    private static final class Meeting extends Phaser {
+
+        private volatile long instant;
+
+        Meeting() {
+            super(2);
+        }
+
+        /** Waits for the other cluster, and returns the same instant to both. */
+        long attend() {
+            arriveAndAwaitAdvance();
+            return instant;
+        }
+
+        @Override
+        protected boolean onAdvance(int phase, int parties) {
+            instant = System.currentTimeMillis();
+            return false;
+        }
     }
 }

@@ -81,8 +81,9 @@ record Settings(
         if (nodes != DEFAULT_NODES && (nodes != 2 || target == Target.EMBEDDED || work == Job.Selection.NONE)) {
             throw new IllegalArgumentException("faults.nodes must be 3, or 2 in database mode with faults.work");
         }
-        if (work == Job.Selection.ADOPTION && nodes != 2) {
-            throw new IllegalArgumentException("faults.work=adoption needs faults.nodes=2");
+        if (work == Job.Selection.ADOPTION && (nodes != 2 || target != Target.POSTGRESQL)) {
+            throw new IllegalArgumentException(
+                    "faults.work=adoption needs faults.nodes=2 and faults.target=postgresql");
         }
         if (work == Job.Selection.DEFAULTS && target != Target.EMBEDDED) {
             throw new IllegalArgumentException("faults.work=defaults needs faults.target=embedded");

@@ -1,7 +1,9 @@
 package io.omnipaxos.faults.adoption;
 
+import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.spring.scheduling.ScheduledRun;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.ClassUtils;
 
@@ -37,20 +39,27 @@ public record Execution(LockedJob job, String source, long scheduled, long began
                         row.getLong(6) <= 0));
     }
 
-    /** Writes rows for the duration of the job. */
+    /** Writes rows for the duration of the job. It goes by the clock, so that load does not make a run reach the next time. */
     static void perform(LockedJob job, String source, JdbcTemplate jdbc) throws InterruptedException {
         long began = System.currentTimeMillis();
         long scheduled = HAS_LIBRARY ? scheduledTime() : 0;
-        for (long left = job.duration; left > 0; left -= ROW_INTERVAL) {
+        LongConsumer write = remaining -> jdbc.update(
+                "INSERT INTO execution VALUES (?, ?, ?, ?, ?, ?)",
+                job.name(),
+                source,
+                scheduled,
+                began,
+                System.currentTimeMillis(),
+                remaining);
+        if (Impairments.has(Condition.FAILING_METHODS)) {
+            write.accept(job.duration);
+            throw new IllegalStateException(job + " fails on " + source);
+        }
+        long left = job.duration;
+        while (left > 0) {
             Thread.sleep(Math.min(left, ROW_INTERVAL));
-            jdbc.update(
-                    "INSERT INTO execution VALUES (?, ?, ?, ?, ?, ?)",
-                    job.name(),
-                    source,
-                    scheduled,
-                    began,
-                    System.currentTimeMillis(),
-                    left - ROW_INTERVAL);
+            left = began + job.duration - System.currentTimeMillis();
+            write.accept(left);
         }
     }
 
@@ -58,6 +67,15 @@ public record Execution(LockedJob job, String source, long scheduled, long began
         return ScheduledRun.current()
                 .map(run -> run.scheduledTime().toEpochMilli())
                 .orElse(0L);
+    }
+
+    /** Returns the name of its node. */
+    public String replica() {
+        return source.substring(0, source.indexOf('.'));
+    }
+
+    boolean repeats(Execution earlier) {
+        return earlier.job == job && earlier.finished && earlier.time() == time();
     }
 
     boolean isAdopted() {

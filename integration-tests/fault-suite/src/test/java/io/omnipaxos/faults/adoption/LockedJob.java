@@ -1,6 +1,9 @@
 package io.omnipaxos.faults.adoption;
 
+import io.omnipaxos.faults.application.ShedLockSetup;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The work of {@link ShedLockApplication}. Durations and times are in milliseconds. */
 public enum LockedJob {
@@ -18,6 +21,9 @@ public enum LockedJob {
     CALLED("called", 4_000, 0, 400),
     /** The calls of that method, which all replicas make between its scheduled runs. */
     DIRECT_CALL("called", 4_000, 2_000, 400);
+
+    public static final long LOCK_AT_MOST =
+            Duration.parse(ShedLockSetup.LOCK_AT_MOST).toMillis();
 
     /** A timer can fire slightly early. */
     static final long TOLERANCE = 50;
@@ -42,6 +48,10 @@ public enum LockedJob {
     /** Returns the first time after an instant. */
     public long timeAfter(long instant) {
         return timeAt(instant) + period;
+    }
+
+    boolean sharesLock() {
+        return Stream.of(values()).anyMatch(other -> other != this && other.lock.equals(lock));
     }
 
     String label() {

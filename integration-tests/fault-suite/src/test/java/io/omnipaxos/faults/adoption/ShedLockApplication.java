@@ -1,15 +1,24 @@
 package io.omnipaxos.faults.adoption;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.faults.application.ShedLockSetup;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.faults.node.NodeApplication;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import net.javacrumbs.shedlock.core.LockAssert;
+import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -30,6 +39,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 public class ShedLockApplication {
 
     private static final String CRON = "*/4 * * * * *";
+    private static final Duration SLOW_LOCKING = Duration.ofMillis(1_000);
     private static final ThreadLocal<LockedJob> CALLED_AS = ThreadLocal.withInitial(() -> LockedJob.CALLED);
 
     public static void main(String[] arguments) {
@@ -40,11 +50,24 @@ public class ShedLockApplication {
     }
 
     @Bean
-    LockProvider lockProvider(JdbcTemplate jdbc) {
+    LockProvider lockProvider(JdbcTemplate jdbc, @Value("${node.source}") String source) {
         return new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
                 .withJdbcTemplate(jdbc)
                 .usingDbTime()
-                .build());
+                .build()) {
+            @Override
+            public Optional<SimpleLock> lock(LockConfiguration configuration) {
+                String name = configuration.getName();
+                if (Impairments.has(Condition.SLOW_LOCKING) && !name.equals(LockedJob.FIXED_DELAY.lock)) {
+                    LockSupport.parkNanos(SLOW_LOCKING.toNanos());
+                }
+                Optional<SimpleLock> lock = super.lock(configuration);
+                if (lock.isEmpty()) {
+                    new Refusal(name, source, System.currentTimeMillis()).write(jdbc);
+                }
+                return lock;
+            }
+        };
     }
 
     @Bean
@@ -56,6 +79,19 @@ public class ShedLockApplication {
     @Bean
     ThreadPoolTaskScheduler serialScheduler(ThreadPoolTaskSchedulerBuilder builder) {
         return builder.poolSize(1).threadNamePrefix("serial-").build();
+    }
+
+    @Bean
+    ThreadPoolTaskScheduler impairmentScheduler(ThreadPoolTaskSchedulerBuilder builder) {
+        return builder.poolSize(1).threadNamePrefix("impairment-").build();
+    }
+
+    @Bean
+    Impairments impairments(
+            HikariDataSource pool,
+            @Qualifier("taskScheduler") ThreadPoolTaskScheduler common,
+            @Qualifier("serialScheduler") ThreadPoolTaskScheduler serial) {
+        return new Impairments(pool, List.of(common, serial));
     }
 
     @Bean

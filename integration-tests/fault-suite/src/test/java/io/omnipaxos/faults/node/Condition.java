@@ -12,6 +12,12 @@ public enum Condition {
     RESIGNATION,
     /** A node with outbox relays or the shop does not ask for ShedLock's lock. */
     SHEDLOCK_STANDBY,
+    /** The locked methods of the ShedLock application throw an exception. */
+    FAILING_METHODS,
+    /** The ShedLock application asks late for the locks of its cron jobs. */
+    SLOW_LOCKING,
+    /** Other work occupies all scheduler threads of the ShedLock application. */
+    BUSY_SCHEDULER,
     EXHAUSTED_POOL,
     /** Moves the connections of {@link #EXHAUSTED_POOL} to another schema, and returns them to the pool. */
     TENANT_SCHEMA;
