@@ -150,25 +150,26 @@ class ExternalLockSimulationTests {
     }
 
     @Test
-    void aNodeThatAlwaysWinsAndAlwaysFailsLosesOnlyOneTime() {
+    void aNodeThatAlwaysWinsAndAlwaysFailsKeepsNoTimeFromAnother() {
         start(node -> node.cron(MINUTELY));
         first.work = FAILS;
-        cluster.pass("20m");
+        cluster.pass("2m");
 
-        assertThat(nodesOfRuns())
-                .startsWith(first.pid, first.pid, second.pid)
-                .filteredOn(pid -> pid == second.pid)
-                .hasSize(19);
+        assertThat(outcomes()).containsExactly(Outcome.FAILED, Outcome.SUCCEEDED, Outcome.FAILED, Outcome.SUCCEEDED);
+        assertThat(status(second).problem()).isNull();
     }
 
     @Test
-    void aJobThatFailsEverywhereIsNotTriedTwiceForEachTime() {
+    void theSuccessForOneTenantDoesNotHideTheFailureForAnother() {
+        lock.atLeast = 1000;
         start(node -> node.cron(MINUTELY));
         first.work = FAILS;
-        second.work = FAILS;
-        cluster.pass("8m");
+        second.callsOfTimer = 2;
+        second.advice = second.advice.andThen(nextTenant -> lock.heldUntil = 0);
+        cluster.pass("40s");
 
-        assertThat(nodesOfRuns()).hasSize(9).containsOnlyOnce(second.pid);
+        assertThat(outcomes()).containsExactly(Outcome.FAILED, Outcome.SUCCEEDED);
+        assertThat(status(second).problem().reason()).isEqualTo(JobProblem.Reason.FAILED);
     }
 
     @Test

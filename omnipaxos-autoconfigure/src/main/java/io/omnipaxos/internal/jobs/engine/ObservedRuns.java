@@ -88,30 +88,16 @@ final class ObservedRuns {
                                 holder -> holder != step.view().pid());
     }
 
-    /** The runs because of which this node leaves a cron time out. */
+    /**
+     * The runs because of which this node leaves a cron time out. A failed one does not count, or a node that always wins the lock and
+     * always fails would keep every time from the healthy ones.
+     */
     Stream<RunRecord> runsFor(long time, JobRecord record) {
-        List<RunRecord> known = with(record.runs());
-        return known.stream()
-                .filter(run -> run.claim().scheduledAt() == time && run.outcome() != Outcome.SKIPPED)
+        return with(record.runs()).stream()
+                .filter(run -> run.claim().scheduledAt() == time)
+                .filter(run -> run.outcome() != Outcome.SKIPPED && run.outcome() != Outcome.FAILED)
                 .filter(run ->
-                        runs.stream().noneMatch(own -> own.is(run) && (own.awaitsAnswer || own.schedule == null)))
-                .filter(run -> run.outcome() != Outcome.FAILED
-                        || !failsOnlyThere(run.claim().node(), known));
-    }
-
-    /** A node that always wins the lock and always fails would otherwise keep every time from the healthy ones. */
-    private boolean failsOnlyThere(long node, List<RunRecord> known) {
-        return failuresInRow(node, known) >= 2 && failuresInRow(step.view().pid(), known) == 0;
-    }
-
-    private static int failuresInRow(long node, List<RunRecord> known) {
-        int count = 0;
-        for (RunRecord run : known) {
-            if (run.claim().node() == node && !run.isRunning()) {
-                count = run.outcome() == Outcome.FAILED ? count + 1 : 0;
-            }
-        }
-        return count;
+                        runs.stream().noneMatch(own -> own.is(run) && (own.awaitsAnswer || own.schedule == null)));
     }
 
     void lockTaken(Input.LockTaken taken) {

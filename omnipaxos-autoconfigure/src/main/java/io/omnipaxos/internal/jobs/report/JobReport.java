@@ -127,7 +127,7 @@ public final class JobReport {
         long lastStart = Schedule.LONG_AGO;
         for (RunRecord run : runs) {
             if (!run.isRunning()) {
-                last = isOrdinarySkip(run) ? last : run;
+                last = isOrdinarySkip(run) || (last != null && leavesFailure(last, run)) ? last : run;
                 if (run.claim().startedAt() <= future) {
                     lastStart = run.claim().startedAt();
                 }
@@ -155,6 +155,15 @@ public final class JobReport {
         return reason == null
                 ? null
                 : Problems.of(reason, kind, Problems.node(last), last.claim().scheduledAt(), now, detail);
+    }
+
+    /** Two replicas can share the tenants of an adopted method's time. Their runs then begin with different calls. */
+    private static boolean leavesFailure(RunRecord earlier, RunRecord later) {
+        return earlier.outcome().isFailure()
+                && earlier.claim().isScheduled()
+                && later.claim().isScheduled()
+                && earlier.claim().scheduledAt() == later.claim().scheduledAt()
+                && earlier.claim().attempt() != later.claim().attempt();
     }
 
     /** Whether the lock of an adopted method has left the time to another caller. Only such a skip states its cause. */
