@@ -22,9 +22,12 @@ export function titleOf({ job, key }) {
   return key === null || key === undefined ? job : `${job} / ${key}`;
 }
 
+/** Every node tries an adopted ShedLock method, whichever holds its name. */
+export const isAdopted = job => Boolean(job.leadership?.startsWith('shedlock:'));
+
 /** Of a job without a record, other nodes know only that it has a holder. */
 export function stateOf(job, cluster) {
-  return job.state === 'OK' && !job.recorded && !job.keys && !job.lastRun && job.holder?.pid !== cluster.node.pid ? 'UNRECORDED' : job.state;
+  return job.state === 'OK' && !job.recorded && !job.keys && !job.lastRun && (isAdopted(job) || job.holder?.pid !== cluster.node.pid) ? 'UNRECORDED' : job.state;
 }
 
 export function scheduleOf(job) {

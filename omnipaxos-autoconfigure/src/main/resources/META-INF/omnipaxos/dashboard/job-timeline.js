@@ -1,6 +1,6 @@
 /** The recorded runs of a job as a lane: runs by node, failures, missed times and handovers. */
 import { h } from './dom.js';
-import { handoverOf, reasonOf, timesOf } from './job-text.js';
+import { handoverOf, isAdopted, reasonOf, timesOf } from './job-text.js';
 import { drawLane, drawScale, seriesOf } from './lanes.js';
 import { inWords, millis, moment, roughly } from './text.js';
 
@@ -63,7 +63,7 @@ function laneOf(job, cluster) {
 }
 
 const isEmpty = job => job.runs.length === 0 && job.passed.length === 0;
-const whyEmpty = job => (job.recorded || job.keys ? 'No runs yet' : `Its runs are known only to ${job.holder?.name ?? 'the node that runs it'}`);
+const whyEmpty = job => (job.recorded || job.keys ? 'No runs yet' : `Its runs are known only to ${(!isAdopted(job) && job.holder?.name) || 'the node that runs it'}`);
 
 export function smallTimeline(job, cluster) {
   if (isEmpty(job)) {

@@ -5,7 +5,7 @@ import { cancel, pauseOrResume, rerunKeys, rerunLast, runNow } from './job-actio
 import { jobCauses } from './job-causes.js';
 import { jobHistory, originOf } from './job-history.js';
 import { jobTable } from './job-table.js';
-import { causeOf, keyCounts, scheduleOf, stateOf, titleOf, waitOf } from './job-text.js';
+import { causeOf, isAdopted, keyCounts, scheduleOf, stateOf, titleOf, waitOf } from './job-text.js';
 import { largeTimeline, legend } from './job-timeline.js';
 import { badge, facts, nodeLabel, panel } from './parts.js';
 import { fullText } from './problem-text.js';
@@ -63,7 +63,7 @@ function jobFacts({ summary: job, nextTimes: [next, ...later], totals }, cluster
   const holder = job.key !== null ? null : job.leadership ? ['as the holder of ', h('a', { href: linkTo('names', { filter: job.leadership }) }, job.leadership)] : 'as the cluster leader';
   return facts([
     ['Schedule', [scheduleOf(job) || '–', !job.declared && h('small', 'The responding node does not declare this job')]],
-    ['Runs on', [job.holder ? nodeLabel(job.holder, cluster) : 'No node', h('small', holder)]],
+    ['Runs on', isAdopted(job) ? 'The node that gets its ShedLock lock' : [job.holder ? nodeLabel(job.holder, cluster) : 'No node', h('small', holder)]],
     ['Next times', [
       next ? `${moment(next)} (${relative(next, cluster.now)})` : job.paused ? 'None while paused' : '–',
       h('small', job.runRequested && 'An extra run is requested. ', later.length > 0 && `then ${later.map(time => moment(time).replaceAll(' ', '\u00a0')).join(' · ')}`)]],

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.overview;
 
+import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.runtime.RunError;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
@@ -82,6 +83,9 @@ final class Timeline {
     private final @Nullable String key;
     private final Nodes nodes;
 
+    /** The runs of an adopted ShedLock method do not follow its leadership. */
+    private final boolean hasHandovers;
+
     /** @param key the key to show in each entry, or null */
     Timeline(JobCheck job, @Nullable String key, Nodes nodes) {
         this.name = job.status().name();
@@ -89,6 +93,8 @@ final class Timeline {
         this.record = job.record();
         this.key = key;
         this.nodes = nodes;
+        String leadership = job.status().leadership();
+        this.hasHandovers = leadership == null || !leadership.startsWith(ExternalLock.NAME_PREFIX);
     }
 
     static List<Run> runs(List<Timeline> timelines, int limit, boolean withErrors) {
@@ -163,7 +169,7 @@ final class Timeline {
                 error == null ? null : error.rootCause(),
                 error == null ? List.of() : error.frames(),
                 error == null ? null : error.traceId(),
-                index == 0 ? null : handover(runs.get(index - 1), run));
+                index == 0 || !hasHandovers ? null : handover(runs.get(index - 1), run));
     }
 
     private @Nullable Handover handover(RunRecord previous, RunRecord run) {

@@ -203,6 +203,28 @@ class ExternalLockSimulationTests {
     }
 
     @Test
+    void aNodeWithoutAConnectionReportsNoFailureOfATimeThatAnotherHasRun() {
+        start(node -> node.cron(MINUTELY));
+        lock.cutOff.add(first);
+        second.clock(Duration.ofMillis(-50));
+        cluster.pass("40s");
+
+        assertThat(status(first).runs()).extracting(RunRecord::outcome).containsExactly(Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void aFailureWithoutARecordEndsOnceOtherNodesWinTheLock() {
+        start(node -> node.fixedDelay(Duration.ofSeconds(5)));
+        second.work = FAILS;
+        cluster.pass("5s");
+        assertThat(status(second).problem()).isNotNull();
+
+        lock.atLeast = 1000;
+        cluster.pass("70s");
+        assertThat(status(second).problem()).isNull();
+    }
+
+    @Test
     void refusedTimesLeaveTheRunsInTheHistory() {
         lock.atLeast = 1_800_000;
         start(node -> node.cron(MINUTELY));
@@ -265,11 +287,10 @@ class ExternalLockSimulationTests {
         start(node -> node.cron(MINUTELY));
         first.callsOfTimer = 3;
         second.callsOfTimer = 3;
-        first.work = () -> first.work = FAILS;
-        cluster.pass("40s");
+        cluster.pass("1m");
 
         assertThat(nodesOfRuns()).containsExactly(first.pid, first.pid, first.pid);
-        assertThat(outcomes()).containsExactly(Outcome.FAILED);
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
     }
 
     @ParameterizedTest

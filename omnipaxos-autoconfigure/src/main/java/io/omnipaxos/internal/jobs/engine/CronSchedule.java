@@ -62,11 +62,6 @@ public final class CronSchedule implements Schedule {
         return new CronSchedule(times, time);
     }
 
-    /** Whether a {@link #key} is that of a cron expression. */
-    public static boolean isKey(String key) {
-        return key.startsWith(CronTimes.KEY_PREFIX);
-    }
-
     public CronTimes times() {
         return times;
     }

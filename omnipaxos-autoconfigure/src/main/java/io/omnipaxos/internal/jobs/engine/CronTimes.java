@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The times of a cron expression in a zone, in milliseconds since the epoch. Immutable. */
 public final class CronTimes {
 
-    static final String KEY_PREFIX = "cron ";
+    private static final String KEY_PREFIX = "cron ";
 
     /** Further times are estimated, so that a wrong clock cannot keep the leader busy. */
     private static final int MAX_COUNTED = 10_000;

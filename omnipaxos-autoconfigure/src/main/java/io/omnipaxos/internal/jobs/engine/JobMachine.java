@@ -7,6 +7,7 @@ import io.omnipaxos.service.job.RunRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -155,7 +156,7 @@ public final class JobMachine {
         } else if (input instanceof Input.LockTried tried) {
             withTimer(tried.timer(), timer -> timer.attempts().ended(tried));
             if (tried.decided()) {
-                observed.lockResponded();
+                observed.lockResponded(Objects.requireNonNull(policy.externalLock()));
             }
         } else if (input instanceof Input.CancelRequested cancel) {
             timeouts.cancelRequested(cancel.runs());

@@ -24,6 +24,9 @@ final class ObservedRuns {
     /** As many ended runs as a record keeps. */
     private static final int MAX_ENDED = 10;
 
+    /** For how long the lock must refuse this node before its runs without a record are outdated. */
+    private static final long REFUSED_MILLIS = 60_000;
+
     private final Step step;
     private final JobWriter writer;
     private final List<Observed> runs = new ArrayList<>();
@@ -107,9 +110,13 @@ final class ObservedRuns {
         runs.add(own);
     }
 
-    /** Another node may win all further locks, so no run would replace the failure. */
-    void lockResponded() {
-        runs.removeIf(own -> own.schedule == null);
+    /** Forgets what only this node knows once other nodes have taken over, because no run here may ever replace a failure. */
+    void lockResponded(ExternalLock lock) {
+        long now = step.view().now();
+        boolean runsElsewhere = !step.view().record().paused()
+                && runs.stream()
+                        .noneMatch(own -> own.run.isRunning() || now - lock.heldUntil(own.run, now) < REFUSED_MILLIS);
+        runs.removeIf(own -> own.schedule == null || (runsElsewhere && !own.schedule.isRecorded()));
     }
 
     void changed(RunRef ref, RunStatus status) {
@@ -278,7 +285,11 @@ final class ObservedRuns {
             boolean isCurrent = own.run.isRunning()
                     ? recorded.stream().anyMatch(run -> own.is(run) && run.isRunning())
                     : own.resultWritten;
-            if (!isCurrent && !own.declined) {
+            boolean ranElsewhere = own.schedule == null
+                    && recorded.stream()
+                            .anyMatch(run ->
+                                    run.claim().scheduledAt() == own.run.claim().scheduledAt());
+            if (!isCurrent && !own.declined && !ranElsewhere) {
                 all.removeIf(run -> run.id().sequence() != 0 && own.is(run));
                 all.add(own.run);
             }
