@@ -82,7 +82,7 @@ class LinkageIT {
     /** A pool is not added for this test, because Spring Boot 3 would then configure a data source in all others. */
     private static boolean needsAbsentPool(String file) {
         return POOLS.entrySet().stream()
-                .anyMatch(pool -> file.endsWith("/DirectSource$" + pool.getKey() + ".class")
+                .anyMatch(pool -> file.matches(".*/(DirectSource|ExhaustedPools)\\$" + pool.getKey() + "\\.class")
                         && !ClassUtils.isPresent(pool.getValue(), LOADER));
     }
 

@@ -36,26 +36,41 @@ public final class ExhaustedPools implements Supplier<Optional<String>> {
     @Override
     public Optional<String> get() {
         for (String name : names) {
-            if (beans.containsSingleton(name)
-                    && beans.getBean(name) instanceof DataSource source
-                    && Pools.find(source) instanceof HikariDataSource pool
-                    && isExhausted(pool)) {
-                return Optional.of("the connection pool " + pool.getPoolName() + " is exhausted");
+            if (beans.containsSingleton(name) && beans.getBean(name) instanceof DataSource source) {
+                Optional<String> problem = new Hikari().check(source);
+                if (problem.isPresent()) {
+                    return problem;
+                }
             }
         }
         return Optional.empty();
     }
 
-    private boolean isExhausted(HikariDataSource pool) {
-        HikariPoolMXBean counters = pool.getHikariPoolMXBean();
-        int size = pool.getMaximumPoolSize();
-        // One long run fills a pool with a single connection, and would do so on the next node too.
-        if (counters == null || size - reserved <= 1 || counters.getActiveConnections() < size) {
-            timedOut.remove(pool);
-        } else if ((timedOut.contains(pool) || counters.getThreadsAwaitingConnection() > 0) && probed.add(pool)) {
+    /** Has all references to HikariCP, so that the outer class links without it. */
+    private final class Hikari {
+
+        Optional<String> check(DataSource source) {
+            if (!(Pools.find(source) instanceof HikariDataSource pool)) {
+                return Optional.empty();
+            }
+            HikariPoolMXBean counters = pool.getHikariPoolMXBean();
+            int size = pool.getMaximumPoolSize();
+            // One long run fills a pool with a single connection, and would do so on the next node too.
+            if (counters == null || size - reserved <= 1 || counters.getActiveConnections() < size) {
+                timedOut.remove(pool);
+            } else if (timedOut.contains(pool) || counters.getThreadsAwaitingConnection() > 0) {
+                startProbe(pool);
+            }
+            return timedOut.contains(pool)
+                    ? Optional.of("the connection pool " + pool.getPoolName() + " is exhausted")
+                    : Optional.empty();
+        }
+    }
+
+    private void startProbe(DataSource pool) {
+        if (probed.add(pool)) {
             probes.execute(() -> probe(pool));
         }
-        return timedOut.contains(pool);
     }
 
     private void probe(DataSource pool) {
