@@ -4,6 +4,7 @@ import io.omnipaxos.node.ElectionAlgorithm;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
     private static final Duration TO_LEAD_BY_VOTES = TIMEOUT.multipliedBy(100);
     /** Looking at every node after every step would take longer than the steps. */
     private static final Duration GLANCE = TIMEOUT.dividedBy(5);
+
+    private static final IntSupplier NO_BACKLOG = () -> 0;
 
     private static final int SHRINKING_RUNS = 1000;
 
@@ -99,6 +102,11 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
 
     /** Runs the plan on a cluster that has not been started, and lets it recover. */
     Simulation runUnattended(Simulation simulation) {
+        return runUnattended(simulation, NO_BACKLOG);
+    }
+
+    /** @param backlog returns the number of commands that the nodes' applications still wait for */
+    Simulation runUnattended(Simulation simulation, IntSupplier backlog) {
         simulation.startAll().schedule(plan);
         long end = plan.stream().mapToLong(Scenario::endMillis).max().orElse(0);
         simulation.run(Duration.ofMillis(end).plus(GLANCE));
@@ -113,12 +121,12 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
                     TO_LEAD,
                     "nobody leads in a star");
         }
-        recover(simulation, leadsInStar ? TO_LEAD : TO_LEAD_BY_VOTES);
+        recover(simulation, leadsInStar ? TO_LEAD : TO_LEAD_BY_VOTES, backlog);
         simulation.invariants().checkLinearizable(simulation.clients().history());
         return simulation;
     }
 
-    private static void recover(Simulation simulation, Duration toLead) {
+    private static void recover(Simulation simulation, Duration toLead, IntSupplier backlog) {
         simulation.recover();
         await(simulation, () -> simulation.leaders().size() == 1, toLead, "nobody leads");
         long decided = simulation.decidedIndex();
@@ -126,6 +134,7 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
                 simulation,
                 () -> decidesMoreThan(decided, simulation) && simulation.allHaveEverything(),
                 TO_AGREE,
+                backlog,
                 "not every node has everything");
         simulation.checkNodes();
     }
@@ -140,9 +149,21 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
     }
 
     private static void await(Simulation simulation, BooleanSupplier condition, Duration bound, String otherwise) {
+        await(simulation, condition, bound, NO_BACKLOG, otherwise);
+    }
+
+    /** Distant nodes cannot be level with the leader while its log grows, so the bound restarts with each new minimum of the backlog. */
+    private static void await(
+            Simulation simulation, BooleanSupplier condition, Duration bound, IntSupplier backlog, String otherwise) {
         Duration atMost = simulation.scaled(bound);
         Duration deadline = simulation.now().plus(atMost);
+        int minimum = backlog.getAsInt();
         while (!condition.getAsBoolean()) {
+            int waiting = backlog.getAsInt();
+            if (waiting < minimum) {
+                minimum = waiting;
+                deadline = simulation.now().plus(atMost);
+            }
             if (simulation.now().compareTo(deadline) > 0) {
                 throw new Violation(
                         otherwise + " " + atMost.toMillis() + " ms after all was healed:" + simulation.describe());

@@ -145,6 +145,10 @@ public final class SessionClient {
         highestToken = Math.max(highestToken, holding.token());
     }
 
+    int backlog() {
+        return pending.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
     boolean isIdle() {
         SessionStatus status = coordinator.status();
         return status.session() != 0

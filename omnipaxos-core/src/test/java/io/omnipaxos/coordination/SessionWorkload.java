@@ -137,6 +137,11 @@ public final class SessionWorkload {
         return expiries;
     }
 
+    /** Returns the number of appended commands that have no result yet. */
+    public int backlog() {
+        return clients.stream().mapToInt(SessionClient::backlog).sum();
+    }
+
     public Duration sessionDuration() {
         return settings.sessionDuration();
     }

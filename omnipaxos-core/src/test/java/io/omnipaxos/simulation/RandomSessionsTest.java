@@ -43,6 +43,12 @@ class RandomSessionsTest {
         assertThat(grants).isGreaterThan(SEEDS);
     }
 
+    /** Nine nodes with small messages and a round trip of 93 ms need six seconds for the commands that waited through the faults. */
+    @Test
+    void nodesAgreeOnceALongBacklogIsDecided() {
+        assertThat(SessionSimulation.run(1_042_143_182, 1, 1)).isPositive();
+    }
+
     @Test
     void noSeedBreaksThemInADatabase() {
         DatabaseSimulation.WithSessions.run(FROM, SEEDS, THREADS);

@@ -108,7 +108,7 @@ public final class SessionSimulation {
     }
 
     private int run() {
-        scenario.runUnattended(simulation);
+        scenario.runUnattended(simulation, workload::backlog);
         for (int waited = 0;
                 waited < TIMEOUTS_TO_SETTLE && workload.unsettled(simulation::isMember) != null;
                 waited++) {
