@@ -124,6 +124,11 @@ public final class CronSchedule implements Schedule {
         return repeated < next && repeated <= now + CLOCK_TOLERANCE ? Adjustment.moveTo(Math.max(repeated, now)) : null;
     }
 
+    /** Whether the cursor is in the future, and hides a time that has not started. */
+    boolean isCursorFromWrongClock(ScheduleRecord record, long now) {
+        return record.cursor() > now + CLOCK_TOLERANCE && times.firstUnstarted(record, now) <= record.cursor();
+    }
+
     /** A timer can fire slightly before the wall clock reaches its time. */
     @Override
     public long firedAt(long now) {
@@ -143,7 +148,7 @@ public final class CronSchedule implements Schedule {
             // A key would forget this whenever it is dormant.
             situation.runs().observe(context.job(), now);
         }
-        if (record.cursor() > now + CLOCK_TOLERANCE && times.firstUnstarted(record, now) <= record.cursor()) {
+        if (isCursorFromWrongClock(record, now)) {
             return Adjustment.moveTo(now);
         }
         long time = nextTime(record);

@@ -232,12 +232,15 @@ final class JobRuns {
     private void remember(RunRecord run) {
         unrecorded.add(run);
         if (unrecorded.size() > MAX_UNRECORDED) {
-            boolean oldestIsLastFailure = unrecorded.get(0).outcome().isFailure()
-                    && unrecorded.stream()
-                            .skip(1)
-                            .noneMatch(later -> later.outcome().isFailure());
-            unrecorded.remove(oldestIsLastFailure ? 1 : 0);
+            unrecorded.remove(indexToForget(unrecorded));
         }
+    }
+
+    /** Chooses the oldest of several ended runs, unless that is the last failure. */
+    static int indexToForget(List<RunRecord> ended) {
+        boolean oldestIsLastFailure = ended.get(0).outcome().isFailure()
+                && ended.stream().skip(1).noneMatch(later -> later.outcome().isFailure());
+        return oldestIsLastFailure ? 1 : 0;
     }
 
     /** Returns whether there was a claim to return. */

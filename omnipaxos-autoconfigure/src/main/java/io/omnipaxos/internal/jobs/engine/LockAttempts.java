@@ -85,8 +85,7 @@ final class LockAttempts {
         }
         long now = tenure.now();
         long time = cron.nextTime(record);
-        if (record.cursor() > now + Schedule.CLOCK_TOLERANCE
-                && cron.times().firstUnstarted(record, now) <= record.cursor()) {
+        if (cron.isCursorFromWrongClock(record, now)) {
             return Adjustment.moveTo(now);
         } else if (time <= now && context.shared().get().hasStarted(time)) {
             return Adjustment.moveTo(time);

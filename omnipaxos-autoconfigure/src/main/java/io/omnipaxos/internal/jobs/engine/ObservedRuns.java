@@ -153,9 +153,8 @@ final class ObservedRuns {
         List<Observed> ended = new ArrayList<>(runs);
         ended.removeIf(own -> own.run.isRunning() || own.isOpen());
         if (ended.size() > MAX_ENDED) {
-            boolean isLastFailure = ended.get(0).run.outcome().isFailure()
-                    && ended.stream().skip(1).noneMatch(own -> own.run.outcome().isFailure());
-            runs.remove(ended.get(isLastFailure ? 1 : 0));
+            int index = JobRuns.indexToForget(ended.stream().map(own -> own.run).toList());
+            runs.remove(ended.get(index));
         }
     }
 
