@@ -308,7 +308,9 @@ class ShedLockAdoptionTests {
                 .containsPattern("jobs.once stays .* it runs once on each replica")
                 .containsPattern("jobs.atStartup stays .* a period of over a year")
                 .containsPattern("jobs.unproxied stays .* neither final, private nor static")
+                .containsPattern("jobs.count stays .* returns a primitive value")
                 .doesNotContain("jobs.switchedOff");
+        assertThatThrownBy(node.get(Unsuitable.class)::count).hasMessageContaining("primitive");
     }
 
     @Test
@@ -473,6 +475,12 @@ class ShedLockAdoptionTests {
         @Scheduled(cron = NEVER)
         @SchedulerLock(name = "unproxied")
         final void unproxied() {}
+
+        @Scheduled(cron = NEVER)
+        @SchedulerLock(name = "count")
+        int count() {
+            return 0;
+        }
 
         @Scheduled(cron = Scheduled.CRON_DISABLED)
         @SchedulerLock(name = "switched-off")
