@@ -19,15 +19,19 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Jobs whose method has only the lock of another library. The timer of the first node fires first, and the second node leads. */
 class ExternalLockSimulationTests {
 
     private static final String MINUTELY = "0 * * * * *";
+    private static final String LEFT_OUT = "has left out";
     private static final Runnable FAILS = () -> {
         throw new IllegalStateException("disk full");
     };
@@ -89,6 +93,38 @@ class ExternalLockSimulationTests {
         assertThat(first.jobs.count(SimulatedCluster.JOB, ScheduledJobs.Event.SUCCEEDED))
                 .isEqualTo(2);
         assertThat(status(first).runs()).isEqualTo(status(second).runs());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2m, 0", "0, 3m, 1", "0, 10m, 1", "1000, 10m, 0"})
+    @ExtendWith(OutputCaptureExtension.class)
+    void aNodeWarnsOnceIfItKeepsLeavingOutTimesThatTheLockAloneWouldAllow(
+            long atLeast, String duration, int warnings, CapturedOutput output) {
+        lock.atLeast = atLeast;
+        start(node -> node.cron(MINUTELY));
+        cluster.pass(duration);
+
+        assertThat(nodesOfRuns()).containsOnly(first.pid);
+        assertThat(output.getAll().lines().filter(line -> line.contains(LEFT_OUT)))
+                .hasSize(warnings)
+                .allSatisfy(line -> assertThat(line).contains("WARN", "@SchedulerLock", "lockAtLeastFor"));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void nodesThatTakeTurnsOrArePausedDoNotWarnOfLeftOutTimes(CapturedOutput output) {
+        start(node -> node.cron(MINUTELY));
+        for (int turn = 0; turn < 3; turn++) {
+            cluster.pass("2m");
+            first.work = FAILS;
+            cluster.pass("1m");
+            first.work = () -> {};
+        }
+        second.jobs.pause(SimulatedCluster.JOB).join();
+        cluster.pass("5m");
+
+        assertThat(nodesOfRuns()).filteredOn(pid -> pid == second.pid).hasSize(3);
+        assertThat(output).doesNotContain(LEFT_OUT);
     }
 
     @Test

@@ -25,6 +25,7 @@ public final class LockAttempt implements JobWork {
 
     private final Job job;
     private final JobTask task;
+    private final LeftOutTimes leftOutTimes;
     private final long deadline;
     private final boolean expectsSeveralCalls;
     private final RunRef ref;
@@ -47,6 +48,7 @@ public final class LockAttempt implements JobWork {
     LockAttempt(Job job, TimerBinding timer, long time, long deadline, boolean expectsSeveralCalls) {
         this.job = job;
         this.task = timer.task();
+        this.leftOutTimes = timer.observed().leftOutTimes();
         this.deadline = deadline;
         this.expectsSeveralCalls = expectsSeveralCalls;
         this.ref = RunRef.observed(timer.id(), claim(time, job.clock().millis(), 1));
@@ -111,6 +113,11 @@ public final class LockAttempt implements JobWork {
                 job.changed(ref, run);
             }
             answer.complete(Written.UNKNOWN);
+            if (leftOut && !staysOpen && !isLate() && !job.record().paused()) {
+                leftOutTimes.leftOut(time());
+            } else if (!leftOut && taken.get()) {
+                leftOutTimes.ran();
+            }
         } else if (taken.get()) {
             job.changed(ref, run);
         }

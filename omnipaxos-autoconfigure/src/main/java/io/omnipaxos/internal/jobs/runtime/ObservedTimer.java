@@ -14,6 +14,7 @@ final class ObservedTimer {
 
     private final Job job;
     private final TimerBinding timer;
+    private final LeftOutTimes leftOutTimes;
 
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Call> previousCall = new ThreadLocal<>();
@@ -25,6 +26,11 @@ final class ObservedTimer {
     ObservedTimer(Job job, TimerBinding timer) {
         this.job = job;
         this.timer = timer;
+        this.leftOutTimes = new LeftOutTimes(job);
+    }
+
+    LeftOutTimes leftOutTimes() {
+        return leftOutTimes;
     }
 
     void fire() {
