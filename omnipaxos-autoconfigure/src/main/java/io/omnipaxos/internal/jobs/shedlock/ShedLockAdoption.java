@@ -115,7 +115,7 @@ public final class ShedLockAdoption {
             return "it is reactive or suspending, so ShedLock releases its lock before its work ends";
         }
         if (method.getReturnType().isPrimitive() && method.getReturnType() != void.class) {
-            return "it returns a primitive value, so ShedLock rejects every call. Return void or an object";
+            return "it returns a primitive value, which ShedLock's method proxy rejects. Return void or an object";
         }
         return scheduled.isRepeated() ? null : "it runs once on each replica that starts";
     }
