@@ -208,6 +208,74 @@ class ExternalLockSimulationTests {
         assertThat(status(second).problem().reason()).isEqualTo(JobProblem.Reason.FAILED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeThatHangsOrCrashesAtOneTenantDelaysNoOtherTenant(boolean crashes) {
+        startWithThreeTenants(5000);
+        cluster.pass("1m");
+        cluster.started.clear();
+        first.work = () -> {
+            cluster.pass(crashes ? "0s" : "50s");
+            crash(first);
+        };
+        cluster.pass("40s");
+
+        assertThat(nodesOfRuns()).containsExactly(first.pid, second.pid, second.pid);
+        assertThat(cluster.starts()).containsOnly("00:02:00");
+    }
+
+    @Test
+    void aNodeThatFailsForAllTenantsKeepsNoTimeFromASlightlySlowerOne() {
+        startWithThreeTenants(0);
+        second.clock(Duration.ofMillis(-300));
+        first.work = FAILS;
+        cluster.pass("3m");
+
+        assertThat(nodesOfRuns()).filteredOn(pid -> pid == second.pid).hasSize(9);
+    }
+
+    private void startWithThreeTenants(long atLeast) {
+        List<SimulatedLock> locks = List.of(lock, new SimulatedLock(cluster), new SimulatedLock(cluster));
+        locks.forEach(each -> each.atLeast = atLeast);
+        start(node -> node.cron(MINUTELY));
+        SimulatedLock.perTenant(first, locks);
+        SimulatedLock.perTenant(second, locks);
+    }
+
+    @Test
+    void aLateTimerRepeatsAnInterruptedRunOnceItsLockHasExpired() {
+        lock.atMost = 10_000;
+        start(node -> node.cron(MINUTELY));
+        second.threadBusy = true;
+        first.work = () -> crash(first);
+        cluster.pass("50s");
+        second.threadBusy = false;
+        cluster.pass("20s");
+
+        assertThat(outcomes()).containsExactly(Outcome.INTERRUPTED, Outcome.SUCCEEDED);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aNodeDoesNotWarnOfTimesForWhichTheLockWasHeld(CapturedOutput output) {
+        start(node -> node.cron(MINUTELY));
+        first.work = () -> cluster.pass("20s");
+        cluster.pass("4m");
+
+        assertThat(nodesOfRuns()).hasSize(4).containsOnly(first.pid);
+        assertThat(output).doesNotContain(LEFT_OUT);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aNodeDoesNotWarnOfTimesThatItsOtherTimerHasRun(CapturedOutput output) {
+        cluster.assignName(lock.node().cron(MINUTELY).cron("0 */2 * * * *"));
+        cluster.pass("7m");
+
+        assertThat(cluster.started).hasSize(7);
+        assertThat(output).doesNotContain(LEFT_OUT);
+    }
+
     @Test
     void theRunsDuringAnOutageOfTheLogAreRecordedAfterIt() {
         lock.atLeast = 1000;
@@ -327,6 +395,10 @@ class ExternalLockSimulationTests {
 
         assertThat(nodesOfRuns()).containsExactly(first.pid, first.pid, first.pid);
         assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED);
+
+        second.threadBusy = true;
+        cluster.pass("1m");
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.SUCCEEDED);
     }
 
     @ParameterizedTest

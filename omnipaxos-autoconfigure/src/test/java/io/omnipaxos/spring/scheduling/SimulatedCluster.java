@@ -41,6 +41,9 @@ final class SimulatedCluster {
     int renewals;
     boolean nodesKnowTheirIds;
 
+    /** Otherwise they are dropped, because the next tick does the work of an alarm. */
+    boolean runsTimedTasks;
+
     /** By how much the next token of the name is above the log's index, as when one entry assigns many names. */
     int nameTokenLead;
 

@@ -8,7 +8,9 @@ import io.omnipaxos.internal.jobs.runtime.RunCall;
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The row of a ShedLock lock in virtual time, and the advice around a method that takes it. */
 final class SimulatedLock {
@@ -29,6 +31,7 @@ final class SimulatedLock {
     SimulatedLock(SimulatedCluster cluster) {
         this.cluster = cluster;
         cluster.nodesKnowTheirIds = true;
+        cluster.runsTimedTasks = true;
     }
 
     /** Adds a node that has adopted the method. */
@@ -39,6 +42,17 @@ final class SimulatedLock {
         node.advice = method -> call(node, method);
         cluster.inContact.add(node.pid);
         return node;
+    }
+
+    /** Lets the node's scheduler call the method once for each tenant, under that tenant's lock. */
+    static void perTenant(SimulatedNode node, List<SimulatedLock> locks) {
+        AtomicInteger calls = new AtomicInteger();
+        node.callsOfTimer = locks.size();
+        node.advice = method -> {
+            if (!node.frozen) {
+                locks.get(calls.getAndIncrement() % locks.size()).call(node, method);
+            }
+        };
     }
 
     private void call(SimulatedNode node, Runnable method) {

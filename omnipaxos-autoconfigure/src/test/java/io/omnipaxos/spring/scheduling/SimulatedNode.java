@@ -98,6 +98,7 @@ final class SimulatedNode implements Leadership {
     long leadershipChecks;
 
     private final SimulatedCluster cluster;
+    private final SimulatedThread thread;
     private final Admissions admissions;
     private final Queue<Runnable> schedulerQueue = new ArrayDeque<>();
     private final List<SpringTimer> timers = new ArrayList<>();
@@ -127,6 +128,7 @@ final class SimulatedNode implements Leadership {
     SimulatedNode(SimulatedCluster cluster, long pid) {
         this.cluster = cluster;
         this.pid = pid;
+        this.thread = new SimulatedThread(cluster);
         this.admissions = new Admissions(() -> NOW, () -> Admissions.refusal(pid, null), new Renewal());
         this.log = stub(ServiceLog.class, (method, arguments) -> switch (method) {
             case "append" -> append((byte[]) arguments[1]);
@@ -137,7 +139,7 @@ final class SimulatedNode implements Leadership {
                 log,
                 cluster.records,
                 new LeaderOnlyCalls(),
-                new SimulatedThread(cluster),
+                thread,
                 CompletableFuture.completedFuture(true),
                 cluster.tick,
                 cluster.gracePeriod,
@@ -303,6 +305,7 @@ final class SimulatedNode implements Leadership {
             return;
         }
         timers.forEach(SpringTimer::enqueueIfDue);
+        thread.runDueTasks();
         jobs.node().tick();
         // They arrive after the commands that this tick has written.
         commitLate();

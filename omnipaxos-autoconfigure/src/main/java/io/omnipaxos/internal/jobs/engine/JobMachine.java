@@ -383,15 +383,13 @@ public final class JobMachine {
         return read(view, () -> unfinished.living(view.record()));
     }
 
-    /** Whether this node's timer may try the external lock for a time. */
+    /** Whether this node's timer may try the external lock for a time. While a run continues, the lock decides: it may be one of several. */
     public boolean mayTry(View view, Schedule schedule, long time) {
         return !view.record().paused()
                 && (!(schedule instanceof CronSchedule)
                         || read(
                                 view,
-                                () -> observed.runsFor(time, view.record())
-                                        .findAny()
-                                        .isEmpty()));
+                                () -> observed.runsFor(time, view.record()).allMatch(RunRecord::isRunning)));
     }
 
     /** Whether a leader that does not expect the runs of other nodes' timers starts the times of a schedule. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ final class ObservedRuns {
 
     /** For how long the lock must refuse this node before its runs without a record are outdated. */
     private static final long REFUSED_MILLIS = 60_000;
+
+    private static final Set<Outcome> UNSERVED = Set.of(Outcome.SKIPPED, Outcome.FAILED, Outcome.INTERRUPTED);
 
     private final Step step;
     private final JobWriter writer;
@@ -92,13 +95,13 @@ final class ObservedRuns {
     }
 
     /**
-     * The runs because of which this node leaves a cron time out. A failed one does not count, or a node that always wins the lock and
-     * always fails would keep every time from the healthy ones.
+     * The runs because of which this node leaves a cron time out. A failed or interrupted one does not count, or a node that always wins
+     * the lock and never completes would keep every time from the healthy ones.
      */
     Stream<RunRecord> runsFor(long time, JobRecord record) {
         return with(record.runs()).stream()
                 .filter(run -> run.claim().scheduledAt() == time)
-                .filter(run -> run.outcome() != Outcome.SKIPPED && run.outcome() != Outcome.FAILED)
+                .filter(run -> !UNSERVED.contains(run.outcome()))
                 .filter(run ->
                         runs.stream().noneMatch(own -> own.is(run) && (own.awaitsAnswer || own.schedule == null)));
     }

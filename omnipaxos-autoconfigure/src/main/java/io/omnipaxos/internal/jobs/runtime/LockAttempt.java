@@ -7,6 +7,7 @@ import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.internal.jobs.engine.Input.Written;
 import io.omnipaxos.internal.jobs.engine.RunRef;
 import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import java.lang.reflect.Method;
@@ -113,7 +114,7 @@ public final class LockAttempt implements JobWork {
                 job.changed(ref, run);
             }
             answer.complete(Written.UNKNOWN);
-            if (leftOut && !staysOpen && !isLate() && !job.record().paused()) {
+            if (leftOut && !staysOpen && !isLate() && hasRunElsewhere()) {
                 leftOutTimes.leftOut(time());
             } else if (!leftOut && taken.get()) {
                 leftOutTimes.ran();
@@ -121,6 +122,13 @@ public final class LockAttempt implements JobWork {
         } else if (taken.get()) {
             job.changed(ref, run);
         }
+    }
+
+    private boolean hasRunElsewhere() {
+        return job.record().runs().stream()
+                .map(RunRecord::claim)
+                .anyMatch(other -> other.scheduledAt() == time()
+                        && other.node() != ref.claim().node());
     }
 
     long time() {
