@@ -24,6 +24,9 @@ class OrderlyStopTest {
     /** Until the successor leads. */
     private static final int LONGEST_MILLIS = 30;
 
+    /** In election timeouts: 0.4 that are left to the successor, two waits of 0.05 for other nodes, and the messages. */
+    private static final double WITHOUT_ELECTION = 0.6;
+
     @Test
     @Tag("seeded")
     void itCostsNoElectionWheneverTheSuccessorIsStopped() {
@@ -33,7 +36,7 @@ class OrderlyStopTest {
 
             assertThat(leaderlessAfterTwoStops(simulation, millis))
                     .as("stopped after %d ms", millis)
-                    .isLessThan(0.5);
+                    .isLessThan(WITHOUT_ELECTION);
         });
     }
 
@@ -91,7 +94,7 @@ class OrderlyStopTest {
 
             assertThat(leaderlessAfterTwoStops(simulation, millis))
                     .as("stopped after %d ms", millis)
-                    .isLessThan(0.5);
+                    .isLessThan(WITHOUT_ELECTION);
         });
     }
 
