@@ -126,15 +126,24 @@ class ResumptionTest {
     @Test
     @Tag("seeded")
     void leaderKeepsItsTokenIfNobodyHadAQuorum() {
-        Share.forEachSeed(seeds(), seed -> {
-            cluster = new CoordinatedCluster(seed).start();
-            Leadership leadership = cluster.simulation.leaders().get(0).node().leadership();
-            long token = leadership.call(own -> own);
+        Share.forEachSeed(seeds(), this::assertThatLeaderKeepsItsToken);
+    }
 
-            loseQuorum();
-            heal();
+    /** With these seeds, the outage ends just after the leader has begun a round, and just before a follower does. */
+    @ParameterizedTest
+    @ValueSource(longs = {1971, 700_903_740})
+    void leaderKeepsItsTokenIfItsLatestRequestsWereLost(long seed) {
+        assertThatLeaderKeepsItsToken(seed);
+    }
 
-            assertThat(leadership.leaseState(token)).isEqualTo(LeaseState.HELD);
-        });
+    private void assertThatLeaderKeepsItsToken(long seed) {
+        cluster = new CoordinatedCluster(seed).start();
+        Leadership leadership = cluster.simulation.leaders().get(0).node().leadership();
+        long token = leadership.call(own -> own);
+
+        loseQuorum();
+        heal();
+
+        assertThat(leadership.leaseState(token)).isEqualTo(LeaseState.HELD);
     }
 }

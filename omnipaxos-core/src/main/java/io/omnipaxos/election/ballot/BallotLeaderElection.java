@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * an election timeout: it ends as soon as its replies let this node stand, which is when a quorum replied and nobody is
  * content. So that several nodes do not depose one another, the one with the highest priority stands at once, and the others
  * {@linkplain #patience() a moment} later. A node that has heard no quorum for a round may have shared an outage with its
- * leader, so its next round is not expedited: the leader has that time to find its followers again.
+ * leader, so its next round is not expedited: the leader has that time to find its followers again. It repeats
+ * its requests as soon as one of them asks, because its own next round could end too late.
  *
  * @see <a href="https://doi.org/10.1145/3552326.3587441">Ng, Haridi, Carbone: Omni-Paxos: Breaking the Barriers of
  *     Partial Connectivity, EuroSys 2023, section 5</a>
@@ -276,8 +277,20 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
 
     @Override
     public void heartbeatRequest(long from, HeartbeatRequest request) {
-        asked.put(from, request);
+        boolean isNew = !request.equals(asked.put(from, request));
         answer(from, request);
+        if (isNew && wasCutOff && !happy && leader.equals(own) && own.n() > 0) {
+            // The outage may be over, and the sender stands at the end of its round unless this leader is content by
+            // then.
+            askThoseWithoutReply();
+        }
+    }
+
+    private void askThoseWithoutReply() {
+        HeartbeatRequest request = new HeartbeatRequest(boot, round);
+        peers.stream()
+                .filter(peer -> !replies.containsKey(peer))
+                .forEach(peer -> outgoing.add(new Outgoing(peer, request)));
     }
 
     private void answer(long to, HeartbeatRequest request) {
@@ -364,8 +377,7 @@ public final class BallotLeaderElection implements Election, ElectionMessage.Vis
         wakeAtNanos = Long.MAX_VALUE;
         followsSinceThisRound = false;
         replies.clear();
-        HeartbeatRequest request = new HeartbeatRequest(boot, round);
-        peers.forEach(peer -> outgoing.add(new Outgoing(peer, request)));
+        askThoseWithoutReply();
     }
 
     private @Nullable Ballot endRound(Standing standing) {
