@@ -33,8 +33,6 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
     /** Looking at every node after every step would take longer than the steps. */
     private static final Duration GLANCE = TIMEOUT.dividedBy(5);
 
-    private static final IntSupplier NO_BACKLOG = () -> 0;
-
     private static final int SHRINKING_RUNS = 1000;
 
     public Scenario {
@@ -102,7 +100,7 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
 
     /** Runs the plan on a cluster that has not been started, and lets it recover. */
     Simulation runUnattended(Simulation simulation) {
-        return runUnattended(simulation, NO_BACKLOG);
+        return runUnattended(simulation, () -> 0);
     }
 
     /** @param backlog returns the number of commands that the nodes' applications still wait for */
@@ -149,7 +147,7 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
     }
 
     private static void await(Simulation simulation, BooleanSupplier condition, Duration bound, String otherwise) {
-        await(simulation, condition, bound, NO_BACKLOG, otherwise);
+        await(simulation, condition, bound, () -> 0, otherwise);
     }
 
     /** Distant nodes cannot be level with the leader while its log grows, so the bound restarts with each new minimum of the backlog. */
