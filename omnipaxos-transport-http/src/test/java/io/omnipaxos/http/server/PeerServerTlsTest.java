@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -101,7 +102,7 @@ class PeerServerTlsTest {
     @Test
     void aCertificateThatTheServerDoesNotTrustIsRefused() {
         try (HttpTransport stranger = one(mutualTls("stranger", "two"))) {
-            assertRefused(stranger, "TLS failed (");
+            assertRefusedAfterItsHandshake(stranger);
         }
         assertThat(inboxOfTwo.received).isEmpty();
     }
@@ -114,7 +115,7 @@ class PeerServerTlsTest {
         tlsOfTwo.renew(certificates.material("two", "authority"));
 
         try (HttpTransport expired = one(mutualTls("expired", "two"))) {
-            assertRefused(expired, "TLS failed (");
+            assertRefusedAfterItsHandshake(expired);
         }
         assertThat(inboxOfTwo.received).isEmpty();
         try (HttpTransport valid = one(mutualTls("valid", "two"))) {
@@ -253,14 +254,22 @@ class PeerServerTlsTest {
     }
 
     private static void assertRefused(HttpTransport transport, String beginning, String... more) {
+        assertRefused(
+                transport,
+                error -> error.startsWith(beginning) && Stream.of(more).allMatch(error::contains));
+    }
+
+    /** In TLS 1.3, a client writes before the server has checked its certificate, and can meet the reset before it reads the alert. */
+    private static void assertRefusedAfterItsHandshake(HttpTransport transport) {
+        assertRefused(transport, error -> error.startsWith("TLS failed (") || error.startsWith("connection lost ("));
+    }
+
+    private static void assertRefused(HttpTransport transport, Predicate<String> isExpected) {
         await().atMost(Duration.ofSeconds(30)).until(() -> {
             transport.send(List.of(Nodes.heartbeat(1, 2, 1)));
             PeerConnection connection =
                     Objects.requireNonNull(transport.connections().get(2L));
-            return !connection.reachable()
-                    && connection.error() != null
-                    && connection.error().startsWith(beginning)
-                    && Stream.of(more).allMatch(connection.error()::contains);
+            return !connection.reachable() && connection.error() != null && isExpected.test(connection.error());
         });
     }
 
