@@ -284,10 +284,12 @@ class ShedLockAdoptionTests {
                 Locks.class);
         node.get(ScheduledJobs.class).requestRun("jobs.export").join();
         assertThat(node.get(Lengthy.class).began().await(1, TimeUnit.MINUTES)).isTrue();
+        // The output also has what the nodes of earlier tests logged after their end.
+        int earlier = output.length();
 
         node.close();
 
-        assertThat(output).doesNotContain("did not end within", "interrupted");
+        assertThat(output.getAll().substring(earlier)).doesNotContain("did not end within", "interrupted");
     }
 
     @Test
