@@ -96,7 +96,7 @@ class FaultSuiteTests {
     @Test
     void previousReleaseIsUpdatedAndRolledBack() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
-        String release = "../../omnipaxos-autoconfigure/src/released/0.5.0";
+        String release = "../../omnipaxos-autoconfigure/src/released/0.6.0";
 
         run(Map.of(
                 "target", "postgresql", "seed", "10", "kinds", "rolling-update", "release", release, "keys", "true"));

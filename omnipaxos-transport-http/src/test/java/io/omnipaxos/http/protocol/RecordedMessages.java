@@ -101,12 +101,17 @@ final class RecordedMessages {
             case "0.2.0" -> ofSecondRelease();
             case "0.3.0" -> ofThirdRelease();
             case "0.4.0", "0.5.0" -> ofFourthRelease();
+            case "0.6.0" -> ofSixthRelease();
             default -> throw new IllegalArgumentException("Unknown release " + release);
         };
     }
 
     /** Returns the messages to record for a new release. */
     static Map<String, Message> current() {
+        return ofSixthRelease();
+    }
+
+    private static Map<String, Message> ofSixthRelease() {
         Map<String, Message> all = ofFourthRelease();
         NodeProfile profile = new NodeProfile(
                 "größe-1", "2.7.1", -5, 1L << 40, new MembershipReport(BARE, true, List.of(2L, 40L), FULL, 69_998));
