@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,7 +31,10 @@ final class LockClaim implements GrantedLock, SessionBound {
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
     /** As long as other work waits for a suspended lock. */
-    private static final long DRAW_SECONDS = 45;
+    private static final Duration DRAW_LIMIT = Duration.ofSeconds(45);
+
+    /** Suffices for a log that is available, so that an interrupt alone does not cost the lock. */
+    private static final Duration INTERRUPTED_DRAW_LIMIT = Duration.ofMillis(500);
 
     final SessionLease session;
     final LockTable.Request request;
@@ -528,14 +532,30 @@ final class LockClaim implements GrantedLock, SessionBound {
 
     @Override
     public long fencingToken() {
-        if (tokenWasRead && visibleToken != 0) {
-            return visibleToken;
+        return tokenWasRead && visibleToken != 0 ? visibleToken : awaitToken(INTERRUPTED_DRAW_LIMIT);
+    }
+
+    /** Both limits count from the start of the call. Preserves an interrupt. */
+    long awaitToken(Duration interruptedLimit) {
+        long start = System.nanoTime();
+        CountDownLatch fixed = new CountDownLatch(1);
+        CompletableFuture<Void> unused = readToken().thenRun(fixed::countDown);
+        boolean interrupted = false;
+        for (long left = DRAW_LIMIT.toNanos(); left > 0 && fixed.getCount() > 0; ) {
+            try {
+                boolean unusedResult = fixed.await(left, TimeUnit.NANOSECONDS);
+            } catch (InterruptedException stop) {
+                interrupted = true;
+            }
+            left = (interrupted ? interruptedLimit : DRAW_LIMIT).toNanos() - (System.nanoTime() - start);
         }
-        readToken().completeOnTimeout(0L, DRAW_SECONDS, TimeUnit.SECONDS).join();
         synchronized (locks.monitor) {
             giveUpDrawing();
-            return visibleToken;
         }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return visibleToken;
     }
 
     @Override

@@ -43,8 +43,8 @@ public interface FencedLock extends AutoCloseable {
      * Returns the token of this acquisition, which is above those that earlier holders of any key have read.
      *
      * <p>In database mode with the lock table, the first call may wait for two writes to the log. In an outage it waits for up to 45
-     * seconds, and the lock is then lost. If the lock has ended by then, its token is only certain to lie between those of the
-     * other holders of its key.
+     * seconds. An interrupt ends the wait once that has lasted half a second, and stays set. In both cases the lock is lost. The
+     * token of a lock that is lost or has ended by then is only certain to lie between those of the other holders of its key.
      */
     long fencingToken();
 

@@ -1,6 +1,7 @@
 package io.omnipaxos.coordination;
 
 import io.omnipaxos.lock.FencedLock;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads the tokens of locks in virtual time, where no thread may block. */
@@ -10,6 +11,11 @@ public final class VisibleTokens {
 
     public static CompletableFuture<Long> read(FencedLock lock) {
         return ((LockClaim) lock).readToken();
+    }
+
+    /** Blocks like {@link FencedLock#fencingToken()}, with a limit after an interrupt that no test reaches. */
+    public static long await(FencedLock lock) {
+        return ((LockClaim) lock).awaitToken(Duration.ofHours(1));
     }
 
     /** Returns the token that a read would return, or that of the grant if none is fixed. */

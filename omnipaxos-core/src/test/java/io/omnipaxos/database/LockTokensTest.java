@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -177,6 +178,41 @@ class LockTokensTest {
 
         assertThat(held.isHeld()).isTrue();
         assertThat(token.getNow(0L)).isGreaterThan(earlier);
+    }
+
+    @Test
+    void interruptEndsTheReadAndTheLockInAnOutage() {
+        FencedLock held = lock(0, "key");
+        cluster.unavailableUntil = cluster.time.now() + 2 * SECOND;
+        FutureTask<Boolean> staysInterrupted = new FutureTask<>(() -> held.fencingToken() > 0 && Thread.interrupted());
+        Thread reader = new Thread(staysInterrupted);
+
+        reader.start();
+        reader.interrupt();
+
+        assertThat(staysInterrupted).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
+        cluster.time.pass(4 * SECOND);
+        assertThat(held.isHeld()).isFalse();
+    }
+
+    @Test
+    void interruptedThreadKeepsItsLockIfTheLogIsAvailable() {
+        FencedLock held = lock(0, "key");
+        long earlier = read(lock(1, "other"));
+        FutureTask<Boolean> orderedAndInterrupted = new FutureTask<>(() -> {
+            Thread.currentThread().interrupt();
+            return VisibleTokens.await(held) > earlier && Thread.interrupted();
+        });
+        Thread reader = new Thread(orderedAndInterrupted);
+
+        reader.start();
+        while (reader.isAlive() && reader.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        cluster.time.pass(SECOND);
+
+        assertThat(orderedAndInterrupted).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
+        assertThat(held.isHeld()).isTrue();
     }
 
     @Test
