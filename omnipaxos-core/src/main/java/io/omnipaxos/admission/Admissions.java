@@ -2,6 +2,7 @@ package io.omnipaxos.admission;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.internal.token.TokenRenewal;
@@ -293,7 +294,7 @@ public final class Admissions {
         private volatile long longAfterNanos = LONG_WORK.toNanos();
         private volatile boolean threadInterrupted;
         private @Nullable Thread thread;
-        private boolean interrupted;
+        private @Nullable Interrupter interrupter;
 
         boolean isAbandoned() {
             Running outer = outermost;
@@ -423,9 +424,9 @@ public final class Admissions {
 
         /** Whether it was interrupted since it was bound. */
         private synchronized boolean leave() {
-            boolean wasInterrupted = interrupted;
+            boolean wasInterrupted = interrupter != null && interrupter.end();
             thread = null;
-            interrupted = false;
+            interrupter = null;
             return wasInterrupted;
         }
 
@@ -437,8 +438,8 @@ public final class Admissions {
                 if (outer != null) {
                     outer.threadInterrupted = true;
                 }
-                thread.interrupt();
-                interrupted = true;
+                interrupter = interrupter == null ? new Interrupter(thread) : interrupter;
+                interrupter.interrupt();
             }
             return name() + ", admitted with token " + fencingToken;
         }

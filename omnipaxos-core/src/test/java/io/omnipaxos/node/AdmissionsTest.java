@@ -7,6 +7,7 @@ import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.concurrent.StalledChannel;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
@@ -194,6 +195,28 @@ class AdmissionsTest {
         registersLate.onInterrupt(() -> cancelled.add("late"));
 
         assertThat(cancelled).containsExactly("early", "late");
+    }
+
+    @Test
+    void anInterruptThatBlocksDoesNotStallTheNode() {
+        lead(BALLOT, 7);
+        StalledChannel file = new StalledChannel();
+        Admission work = admissions.admit();
+        new Thread(() -> {
+                    Admission.Scope scope = work.bind();
+                    file.write();
+                    scope.close();
+                })
+                .start();
+        file.writing.join();
+
+        try {
+            assertThat(CompletableFuture.supplyAsync(() -> admissions.interruptRunning(BALLOT)))
+                    .succeedsWithin(Duration.ofSeconds(30));
+            assertThat(file.closing).succeedsWithin(Duration.ofSeconds(30));
+        } finally {
+            file.recovered.complete(null);
+        }
     }
 
     private Admissions leading(long token) {

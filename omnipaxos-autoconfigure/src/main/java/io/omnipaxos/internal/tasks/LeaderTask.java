@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.tasks;
 
+import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.concurrent.ThreadStack;
 import io.omnipaxos.internal.fencing.Continuation;
@@ -39,8 +40,6 @@ public final class LeaderTask {
     /** How long a task has for its cleanup once no handover waits for it. */
     private static final int CLEANUP_SECONDS = 3;
 
-    private static final ThreadFactory INTERRUPTERS = new DaemonThreadFactory("task-interrupt");
-
     private final String id;
     private final String name;
     private final BiConsumer<Duration, Runnable> timer;
@@ -61,6 +60,7 @@ public final class LeaderTask {
 
         private final Assignment of;
         private final Thread thread = threads.newThread(() -> run(this));
+        private final Interrupter interrupter = new Interrupter(thread);
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
         private final CompletableFuture<Void> endedOrStuck = new CompletableFuture<>();
         private boolean stopped;
@@ -113,14 +113,9 @@ public final class LeaderTask {
                 running.endedOrStuck.complete(null);
             } else {
                 watch(running);
-                interrupt(running);
+                running.interrupter.interrupt();
             }
         }
-    }
-
-    /** On another thread, because an interrupt closes the channel that its target is using, which can block. */
-    private static void interrupt(Attempt stopped) {
-        INTERRUPTERS.newThread(stopped.thread::interrupt).start();
     }
 
     private synchronized void launch() {
@@ -171,7 +166,8 @@ public final class LeaderTask {
     private synchronized void finish(Attempt ended, @Nullable Throwable failure, boolean leads) {
         attempt = null;
         // Some log appenders fail on an interrupted thread.
-        boolean unused = Thread.interrupted();
+        boolean unused = ended.interrupter.end();
+        unused = Thread.interrupted();
         if (ended.stopped) {
             launch();
         } else if (leads) {
@@ -241,7 +237,7 @@ public final class LeaderTask {
             if (stopped.endedOrStuck.complete(null)) {
                 LOGGER.error("Leader task {} {}", id, TaskStatus.STUCK, new ThreadStack(stopped.thread));
             }
-            interrupt(stopped);
+            stopped.interrupter.interrupt();
         }
     }
 

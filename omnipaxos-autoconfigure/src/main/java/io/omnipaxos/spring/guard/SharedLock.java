@@ -54,7 +54,12 @@ final class SharedLock implements FencedLocks {
         CompletableFuture<Optional<FencedLock>> request = new CompletableFuture<>();
         waiting.removeIf(CompletableFuture::isDone);
         waiting.add(request);
-        return request.completeOnTimeout(Optional.empty(), TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+        CompletableFuture<Boolean> timer = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+        CompletableFuture<?> unused = request.whenComplete((lock, failure) -> timer.cancel(false));
+        // The application's continuations must not run on the JVM's shared timer.
+        unused = timer.thenRunAsync(() -> request.complete(Optional.empty()));
+        return request;
     }
 
     synchronized boolean isLent() {

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.integration;
 
 import io.omnipaxos.internal.adapters.LockRequests;
 import io.omnipaxos.internal.adapters.RegistryThreads;
+import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.fencing.Suspensions;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -54,7 +55,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
     /** Contains held locks only. Each entry is used by its owner's thread alone, until that terminates. */
     private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
 
-    private final Map<Owner, Thread> deferredInterrupts = new ConcurrentHashMap<>();
+    private final Map<Owner, Interrupter> deferredInterrupts = new ConcurrentHashMap<>();
     private final AtomicBoolean isOwnerCheckScheduled = new AtomicBoolean();
 
     private record Owner(Thread thread, String key) {}
@@ -97,6 +98,7 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
             if (owner.thread().isAlive()) {
                 scheduleOwnerCheck();
             } else if (holds.remove(owner) != null) {
+                deferredInterrupts.remove(owner);
                 LOGGER.warn(
                         "Releasing lock '{}', because its thread '{}' has terminated without unlocking it. Call unlock() in a finally block",
                         owner.key(),
@@ -109,17 +111,21 @@ public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
     /** The message store of an aggregator takes an interruptible lock of its own, and would reject the message. */
     private void deferInterrupt(Owner owner) {
         if (Thread.interrupted()) {
-            deferredInterrupts.put(owner, owner.thread());
-            AFTER_A_SECOND.execute(() -> deliverInterrupt(owner));
+            Interrupter interrupter = new Interrupter(owner.thread());
+            Interrupter earlier = deferredInterrupts.put(owner, interrupter);
+            if (earlier != null) {
+                boolean unused = earlier.end();
+            }
+            AFTER_A_SECOND.execute(interrupter::interrupt);
         }
     }
 
-    /** Atomic, so that the timer cannot interrupt what the thread does after its unlock. */
+    /** Called at the unlock, after which the timer must not interrupt the thread. */
     private void deliverInterrupt(Owner owner) {
-        deferredInterrupts.computeIfPresent(owner, (same, thread) -> {
-            thread.interrupt();
-            return null;
-        });
+        Interrupter deferred = deferredInterrupts.remove(owner);
+        if (deferred != null && !deferred.end()) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private final class RegistryLock implements Lock {

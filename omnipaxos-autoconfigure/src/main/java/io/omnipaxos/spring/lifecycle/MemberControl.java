@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.concurrent.ThreadStack;
 import io.omnipaxos.internal.node.ComponentProblem;
@@ -33,11 +34,11 @@ final class MemberControl {
     private static final class Check {
 
         private final Thread thread = Thread.currentThread();
+        private final Interrupter interrupter = new Interrupter(thread);
         private final CompletableFuture<Void> returned = new CompletableFuture<>();
         private CompletableFuture<Void> forcedStop = CompletableFuture.completedFuture(null);
         private boolean obsolete;
         private boolean reported;
-        private boolean interrupted;
     }
 
     /** @param startLimit how long a start may outlast the leadership */
@@ -74,9 +75,7 @@ final class MemberControl {
 
     private synchronized void finish(Check current) {
         check = null;
-        if (current.interrupted) {
-            boolean unused = Thread.interrupted();
-        }
+        current.interrupter.endAndClear();
         current.returned.complete(null);
     }
 
@@ -132,8 +131,7 @@ final class MemberControl {
 
     private void interrupt(Check current) {
         if (!ShutdownThreads.waitsForShutdown(current.thread)) {
-            current.interrupted = true;
-            current.thread.interrupt();
+            current.interrupter.interrupt();
             // A loop in start() may end only when stop() clears its flag.
             unlessReturned(current, GRACE, () -> current.forcedStop = supervision.stop());
         }

@@ -52,7 +52,8 @@
  *   <li>{@code lifecycle-*}: starts, supervises and stops leader-only beans and listener containers.
  *   <li>{@code callback-*}: the callbacks of a bean that is created late, until it has caught up.
  *   <li>{@code spare-callbacks}: the callbacks of a leadership while an abandoned callback occupies their thread.
- *   <li>{@code task-<task>}, {@code task-interrupt}: one call of a leader task, and one interrupt of it.
+ *   <li>{@code task-<task>}: one call of a leader task.
+ *   <li>{@code interrupt}: one interrupt of application code, which blocks while it closes a channel.
  *   <li>{@code transaction-watch}, {@code transaction-abort}: check the grants of open fenced transactions, and abort one whose
  *       grant has ended.
  *   <li>{@code side-connection}: opens one connection outside the pool for fencing, so that its caller can stop waiting.

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.tenure;
 
+import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import java.time.Duration;
@@ -62,7 +63,7 @@ public final class CallbackQueue {
         private final List<CallbackStep> followers = new ArrayList<>();
         private @Nullable Thread thread;
         private boolean postponed;
-        private boolean interrupted;
+        private @Nullable Interrupter interrupter;
         private long ticks;
 
         /** The ticks for which it has delayed a revocation or an election while overdue. */
@@ -269,9 +270,8 @@ public final class CallbackQueue {
     /** In one step, so that no other thread takes its turn in the middle of a notification. */
     private synchronized @Nullable Call finishAndBegin(Call call, long sequence) {
         release(call);
-        if (call.interrupted) {
-            // The interrupt was meant for this call only.
-            boolean unused = Thread.interrupted();
+        if (call.interrupter != null) {
+            call.interrupter.endAndClear();
             lastInterrupted = call.step.description();
         } else if (Objects.equals(lastInterrupted, call.step.description())) {
             lastInterrupted = null;
@@ -319,8 +319,8 @@ public final class CallbackQueue {
         if (call.blockingTicks++ == 0 && revocation != null && !call.is(Kind.REVOKED)) {
             waiting.stream().map(next -> next.term).filter(Term::hasEnded).forEach(Term::cancel);
             log.callbackIsInterrupted(description);
-            call.interrupted = true;
-            thread.interrupt();
+            call.interrupter = new Interrupter(thread);
+            call.interrupter.interrupt();
         } else if (call.blockingTicks > TICKS_PER_SECOND) {
             log.callbackIsAbandoned(description, thread);
             release(call);

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.tenure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.concurrent.StalledChannel;
 import io.omnipaxos.internal.tenure.CallbackQueue.Overdue;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import java.time.Duration;
@@ -183,6 +184,20 @@ class CallbackQueueTest {
         tick(LIMIT);
 
         expectOnly("interrupted", "-a", "-b", "-c");
+    }
+
+    @Test
+    void anInterruptThatBlocksDoesNotStallTheTimer() {
+        StalledChannel file = new StalledChannel();
+        CompletableFuture<Void> unused = release.thenRun(() -> file.recovered.complete(null));
+        elect(file::write);
+        file.writing.join();
+        revoke(() -> {});
+
+        assertThat(CompletableFuture.runAsync(() -> tick(LIMIT + 1))).succeedsWithin(Duration.ofSeconds(30));
+
+        assertThat(file.closing).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(queue.overdue()).containsExactly(new Overdue("+b", false));
     }
 
     private void abandonElectedCallback() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.keys;
 
+import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
@@ -168,7 +169,8 @@ public final class KeyListing {
         }
         current = null;
         if (call.thread != null) {
-            call.thread.interrupt();
+            call.interrupter = new Interrupter(call.thread);
+            call.interrupter.interrupt();
         }
         return true;
     }
@@ -221,6 +223,9 @@ public final class KeyListing {
         @Nullable
         Thread thread;
 
+        @Nullable
+        Interrupter interrupter;
+
         boolean returned;
 
         Call(long began, CompletableFuture<Void> result) {
@@ -261,6 +266,9 @@ public final class KeyListing {
             long now = job.clock().millis();
             synchronized (KeyListing.this) {
                 unfinished.remove(this);
+                if (interrupter != null) {
+                    interrupter.endAndClear();
+                }
                 if (!equals(current)) {
                     return false;
                 }

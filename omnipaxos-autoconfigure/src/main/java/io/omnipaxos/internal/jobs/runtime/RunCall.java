@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.runtime;
 
+import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.fencing.JobRun;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.outcome.RunProgress;
@@ -9,9 +10,9 @@ import io.omnipaxos.spring.guard.CallObserver;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,7 +59,7 @@ public final class RunCall implements CallObserver, JobRun {
     private final CompletableFuture<RuntimeException> cancellation = new CompletableFuture<>();
 
     private final List<Thread> threads = new ArrayList<>();
-    private final Set<Thread> interruptedThreads = new HashSet<>();
+    private final Map<Thread, Interrupter> interrupters = new HashMap<>();
     private boolean onScheduler = true;
     private int subscriptions;
     private int openAttempts;
@@ -152,9 +153,10 @@ public final class RunCall implements CallObserver, JobRun {
         Thread thread = Thread.currentThread();
         synchronized (this) {
             threads.remove(thread);
-            if (interruptedThreads.remove(thread)) {
+            Interrupter interrupter = interrupters.remove(thread);
+            if (interrupter != null) {
                 // Work that ignored or restored the interrupt must not leave it to the thread's next task.
-                boolean unused = Thread.interrupted();
+                interrupter.endAndClear();
             }
             onScheduler &= !scheduler;
             failure = thrown == null ? failure : thrown;
@@ -189,8 +191,8 @@ public final class RunCall implements CallObserver, JobRun {
         cancelled = byOperator;
         synchronized (this) {
             barred = true;
-            interruptedThreads.addAll(threads);
-            interruptedThreads.forEach(Thread::interrupt);
+            threads.forEach(thread -> interrupters.computeIfAbsent(thread, Interrupter::new));
+            interrupters.values().forEach(Interrupter::interrupt);
         }
         cancellation.complete(new CancellationException("the run of the job " + run.job() + " was stopped"));
     }

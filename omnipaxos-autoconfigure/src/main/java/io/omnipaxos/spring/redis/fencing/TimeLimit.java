@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.redis.fencing;
 
+import io.omnipaxos.internal.concurrent.Interrupter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,9 +20,9 @@ public record TimeLimit(Duration limit) {
      * @throws QueryTimeoutException if they took longer; whether they were run is unknown
      */
     public <T> @Nullable T run(Supplier<@Nullable T> commands) {
-        Thread caller = Thread.currentThread();
+        Interrupter caller = new Interrupter(Thread.currentThread());
         CompletableFuture<Void> end = new CompletableFuture<>();
-        CompletableFuture<Void> interruption = end.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
+        CompletableFuture<Void> unused = end.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionally(late -> {
                     caller.interrupt();
                     return null;
@@ -32,11 +33,8 @@ public record TimeLimit(Duration limit) {
         } catch (RuntimeException failed) {
             failure = failed;
         } finally {
-            if (!end.complete(null)) {
-                // The interrupt is on its way or there; it is not for what the caller does next.
-                interruption.join();
-                Thread.interrupted();
-            }
+            end.complete(null);
+            caller.endAndClear();
         }
         throw end.isCompletedExceptionally()
                 ? new QueryTimeoutException(
