@@ -7,6 +7,7 @@ import io.omnipaxos.internal.fencing.Continuation;
 import io.omnipaxos.internal.tasks.TaskStatus.State;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.tenure.Term;
+import io.omnipaxos.internal.text.Escapes;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
@@ -47,6 +48,10 @@ public final class LeaderTask {
 
     // guarded by this
     private @Nullable Assignment assignment;
+
+    /** The last assignment, unless {@link #stop()} has withdrawn it. */
+    private @Nullable Assignment resumable;
+
     private @Nullable Attempt attempt;
     private boolean backingOff;
     private int failures;
@@ -88,24 +93,39 @@ public final class LeaderTask {
 
     /** Runs the method until the term ends or {@link #stop()} is called. Does not block. */
     public synchronized void start(Term term, Leadership leadership, long token, Continuation method) {
-        if (!term.hasEnded()) {
+        // A term that has ended starts nothing, but its tenure may resume.
+        if (assignment == null || !term.hasEnded()) {
             stop();
-            Assignment begun = new Assignment(term, leadership, token, method);
-            assignment = begun;
-            term.onEnd(() -> stop(begun));
-            launch();
+            assign(new Assignment(term, leadership, token, method));
         }
     }
 
-    private synchronized void stop(Assignment ended) {
+    private void assign(Assignment begun) {
+        assignment = begun;
+        resumable = begun;
+        begun.term().onEnd(() -> suspend(begun));
+        begun.term().onDelayedResumption(next -> resume(begun, next));
+        launch();
+    }
+
+    private synchronized void suspend(Assignment ended) {
         if (ended.equals(assignment)) {
             stop();
+            resumable = ended;
+        }
+    }
+
+    /** The callback that delays the next start may never return. */
+    private synchronized void resume(Assignment ended, Term next) {
+        if (ended.equals(resumable)) {
+            assign(new Assignment(next, ended.leadership(), ended.token(), ended.method()));
         }
     }
 
     /** Interrupts the method. Does not block. */
     public synchronized void stop() {
         assignment = null;
+        resumable = null;
         Attempt running = attempt;
         if (running != null && !running.stopped) {
             running.stopped = true;
@@ -179,7 +199,9 @@ public final class LeaderTask {
             LOGGER.info(
                     "Leader task {} has stopped{}",
                     id,
-                    failure == null || failure instanceof InterruptedException ? "" : " with " + failure);
+                    failure == null || failure instanceof InterruptedException
+                            ? ""
+                            : " with " + Escapes.printable(failure.toString()));
         }
         ended.begun.complete(null);
         ended.endedOrStuck.complete(null);

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.integration;
 
+import io.omnipaxos.internal.text.Escapes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,7 @@ final class RoleEvents {
                             + " role still follow the event. Catch the exception in the listener",
                     event.getClass().getSimpleName(),
                     event.getRole(),
-                    failure.toString());
+                    Escapes.printable(failure.toString()));
             if (target instanceof ApplicationContext context) {
                 notifyControllers(context, event);
             }

@@ -62,6 +62,7 @@ final class LifecycleGroup implements LeadershipListener {
     private volatile @Nullable Activation activation;
 
     private volatile @Nullable Term elected;
+    private volatile long lastToken;
     private volatile CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
     LifecycleGroup(Supplier<Leadership> leadership, BooleanSupplier contextRunning, Executor executor) {
@@ -88,6 +89,7 @@ final class LifecycleGroup implements LeadershipListener {
     @Override
     public void elected(Tenure tenure) {
         Term term = CallbackQueue.currentTerm();
+        lastToken = tenure.fencingToken();
         elected = term;
         term.onDelayedRevocation(() -> {
             if (term.equals(elected)) {
@@ -134,11 +136,12 @@ final class LifecycleGroup implements LeadershipListener {
         Activation current;
         changing.lock();
         try {
+            long token = lastToken;
             if (activation == null && shouldRun()) {
                 activation = new Activation();
             } else if (!shouldRun()) {
                 activation = null;
-                stopAll();
+                stopAll(token);
             }
             current = activation;
         } finally {
@@ -168,11 +171,13 @@ final class LifecycleGroup implements LeadershipListener {
                 .toList();
     }
 
-    private void stopAll() {
+    private void stopAll(long token) {
+        BooleanSupplier resumed = () -> shouldRun() && lastToken == token;
         NavigableMap<Integer, List<MemberControl>> phases = members.stream()
                 .collect(Collectors.groupingBy(MemberControl::phase, TreeMap::new, Collectors.toList()));
         for (List<MemberControl> phase : phases.descendingMap().values()) {
-            CompletableFuture.allOf(phase.stream().map(MemberControl::stop).toArray(CompletableFuture<?>[]::new))
+            CompletableFuture.allOf(
+                            phase.stream().map(member -> member.stop(resumed)).toArray(CompletableFuture<?>[]::new))
                     .join();
         }
         // The node's timeouts end a handover.

@@ -39,6 +39,7 @@ final class MemberControl {
         private CompletableFuture<Void> forcedStop = CompletableFuture.completedFuture(null);
         private boolean obsolete;
         private boolean reported;
+        private boolean interrupted;
     }
 
     /** @param startLimit how long a start may outlast the leadership */
@@ -79,8 +80,12 @@ final class MemberControl {
         current.returned.complete(null);
     }
 
-    /** Stops the member. The result completes when the next phase may stop. */
-    synchronized CompletableFuture<Void> stop() {
+    /**
+     * Stops the member. The result completes when the next phase may stop.
+     *
+     * @param resumed whether the same tenure has been elected again, in which case a start is not interrupted
+     */
+    synchronized CompletableFuture<Void> stop(BooleanSupplier resumed) {
         Check current = check;
         if (current == null) {
             // A second stop must not run next to the one that followed a late start.
@@ -91,8 +96,8 @@ final class MemberControl {
             lateStop =
                     current.returned.thenCompose(returned -> current.forcedStop).thenCompose(stopped -> stopNow());
             unlessReturned(current, GRACE, () -> report(current));
-            unlessReturned(current, startLimit, () -> interrupt(current));
         }
+        unlessReturned(current, startLimit, () -> interrupt(current, resumed));
         CompletableFuture<Void> awaited = lateStop.copy();
         unlessReturned(current, current.reported ? Duration.ZERO : GRACE, () -> awaited.complete(null));
         return awaited;
@@ -123,14 +128,15 @@ final class MemberControl {
         current.reported = true;
         LOGGER.warn(
                 "{} has not returned, although the leadership has ended. The other components stop now. It is interrupted"
-                        + " after {} s, and stopped when it returns",
+                        + " after {} s unless the leadership resumes, and stopped when it returns",
                 startDescription(),
                 startLimit.toSeconds(),
                 new ThreadStack(current.thread));
     }
 
-    private void interrupt(Check current) {
-        if (!ShutdownThreads.waitsForShutdown(current.thread)) {
+    private void interrupt(Check current, BooleanSupplier resumed) {
+        if (!current.interrupted && !resumed.getAsBoolean() && !ShutdownThreads.waitsForShutdown(current.thread)) {
+            current.interrupted = true;
             current.interrupter.interrupt();
             // A loop in start() may end only when stop() clears its flag.
             unlessReturned(current, GRACE, () -> current.forcedStop = supervision.stop());

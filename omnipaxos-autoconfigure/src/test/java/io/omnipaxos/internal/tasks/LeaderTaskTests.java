@@ -19,6 +19,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 class LeaderTaskTests {
 
@@ -133,6 +136,24 @@ class LeaderTaskTests {
 
         assertThat(tokens).isEmpty();
         assertThat(task.status().totalFailures()).isZero();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void theExceptionOfAStoppedTaskIsLoggedInOneLine(CapturedOutput output) {
+        start(5, () -> {
+            try {
+                return release.get();
+            } catch (InterruptedException stop) {
+                throw new IllegalStateException("first\nsecond");
+            }
+        });
+        task.settled().join();
+
+        task.stop();
+        task.settled().join();
+
+        assertThat(output.getAll().lines()).anyMatch(line -> line.matches(".*has stopped with.*first.+second"));
     }
 
     private void start(long token, Continuation method) {

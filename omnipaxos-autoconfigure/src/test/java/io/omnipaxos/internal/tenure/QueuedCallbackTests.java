@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.internal.tasks.LeaderTask;
+import io.omnipaxos.internal.tasks.LeaderTasks;
+import io.omnipaxos.internal.tasks.TaskStatus.State;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.spring.FakeLeadership;
@@ -76,6 +79,43 @@ class QueuedCallbackTests {
         assertThat(events).containsExactly("+1", "-1", "+2", "-2", "+3");
     }
 
+    @Test
+    void aTaskFollowsATenureThatResumesBehindAnOverdueCallback() {
+        LeaderTasks tasks = new LeaderTasks();
+        LeaderTask task = tasks.declare("relay", "");
+        CallbackQueue queue = queue(new SimpleAsyncTaskExecutor());
+        Runnable start = () -> task.start(
+                CallbackQueue.currentTerm(), new FakeLeadership().lead(1), 1, () -> new CompletableFuture<>().get());
+        queue.add(List.of(new CallbackStep(Kind.ELECTED, task, "task", start)));
+        elect(queue, 1);
+        await().until(() -> !events.isEmpty());
+
+        for (int pause = 0; pause < 2; pause++) {
+            suspend(queue, task);
+            resume(queue, task);
+            assertThat(task.status().state()).isEqualTo(State.RUNNING);
+        }
+        suspend(queue, task);
+        tasks.release(task);
+        resume(queue, task);
+
+        assertThat(task.status().state()).isEqualTo(State.STANDBY);
+        assertThat(events).containsExactly("+1");
+        tasks.destroy();
+    }
+
+    private void suspend(CallbackQueue queue, LeaderTask task) {
+        queue.endTerm(List.of(new CallbackStep(Kind.REVOKED, task, "revoked", () -> {})));
+        task.settled().join();
+        assertThat(task.status().state()).isEqualTo(State.STANDBY);
+    }
+
+    private void resume(CallbackQueue queue, LeaderTask task) {
+        queue.resumeTenure();
+        IntStream.range(0, 10).forEach(tick -> ticks.remove().run());
+        task.settled().join();
+    }
+
     private void publish(Object event) {
         if (event instanceof LeaderRevokedEvent revoked) {
             events.add("-" + revoked.tenure().fencingToken());
@@ -99,6 +139,7 @@ class QueuedCallbackTests {
     private void revoke(CallbackQueue queue, long token) {
         queue.endTerm(List.of(
                 new CallbackStep(Kind.REVOKED, callbacks, "revoked", () -> callbacks.revoked(tenure(token), "lost"))));
+        queue.endTenure();
     }
 
     private static Tenure tenure(long token) {

@@ -70,12 +70,33 @@ class BlockedStartTests {
         threads.execute(() -> control.check(() -> true));
         connecting.join();
 
-        CompletableFuture<Void> unused = control.stop();
+        CompletableFuture<Void> unused = control.stop(() -> false);
 
         await().untilTrue(interrupted);
         assertThat(control.isStoppingLate()).isTrue();
         disconnected.complete(null);
         await().until(() -> !control.isStoppingLate());
+    }
+
+    @Test
+    void aStartIsNotInterruptedUntilATenureThatHasResumedEnds() {
+        AtomicBoolean interrupted = new AtomicBoolean();
+        Runnable start = () -> {
+            connect();
+            interrupted.set(Thread.currentThread().isInterrupted());
+        };
+        Member feed = new Member("feed", 0, start, () -> connected.complete(null), () -> true, () -> false);
+        MemberControl control = new MemberControl(new Supervision(feed, threads, Duration.ofMinutes(1)), Duration.ZERO);
+        Thread starter = new Thread(() -> control.check(() -> true));
+        starter.start();
+        connecting.join();
+
+        control.stop(() -> true).join();
+        assertThat(starter.isInterrupted()).isFalse();
+        assertThat(connected).isNotDone();
+
+        CompletableFuture<Void> unused = control.stop(() -> false);
+        await().untilTrue(interrupted);
     }
 
     private void connect() {

@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
  * of the same receiver. That receiver is revoked immediately, which may be what ends its loop, and once more when its elected
  * callback has returned, because that may have started more work.
  *
+ * <p>The revocation of a suspended tenure has none of these effects if the tenure resumes within three seconds. It then waits for its
+ * turn, unless the tenure ends or is suspended for longer meanwhile.
+ *
  * <p>Time is counted in ticks, so a pause of the process does not make a callback overdue. Thread-safe.
  */
 public final class CallbackQueue {
 
     private static final Duration TICK = Duration.ofMillis(100);
     private static final int TICKS_PER_SECOND = 10;
+    private static final int RESUMPTION_TICKS = 3 * TICKS_PER_SECOND;
 
     /** Not a thread of the node, because the callbacks of a node that has failed need the same bound. */
     static final Executor NEXT_TICK =
@@ -50,6 +54,11 @@ public final class CallbackQueue {
     private @Nullable Call running;
     private @Nullable String lastInterrupted;
     private boolean ticking;
+    private boolean resumed;
+    private long ticksSinceTerm;
+
+    /** The revocations up to this sequence number do not wait for an overdue callback. */
+    private long enforcedSequence;
 
     /** A callback that is still running, or that has returned after an interrupt and has not been called successfully since. */
     public record Overdue(String description, boolean returned) {}
@@ -141,11 +150,23 @@ public final class CallbackQueue {
         executor.execute(() -> runUpTo(sequence, null));
     }
 
+    /** Records that the tenure of the earlier terms will not resume. */
+    synchronized void endTenure() {
+        enforcedSequence = lastSequence;
+    }
+
+    /** Records that the current term continues the tenure of the previous one. */
+    synchronized void resumeTenure() {
+        resumed = true;
+    }
+
     /** Ends the current term, and only then adds its revoked steps, whose pairing depends on that. Later steps belong to the next term. */
     void endTerm(List<CallbackStep> revocation) {
         Term ending;
         synchronized (this) {
             ending = term;
+            resumed = false;
+            ticksSinceTerm = 0;
         }
         ending.end();
         add(revocation);
@@ -296,6 +317,9 @@ public final class CallbackQueue {
         if (call != null) {
             nextTick.execute(this::tick);
             ticking = true;
+            if (!resumed && ++ticksSinceTerm >= RESUMPTION_TICKS) {
+                endTenure();
+            }
             String description = call.step.description();
             if (description != null && !ShutdownThreads.waitsForShutdown(call.thread)) {
                 watch(call, description, Objects.requireNonNull(call.thread));
@@ -308,16 +332,26 @@ public final class CallbackQueue {
             log.callbackIsOverdue(description, TICK.multipliedBy(limitTicks), thread);
         }
         Call revocation = firstWaiting(Kind.REVOKED);
+        Call election = firstWaiting(Kind.ELECTED);
         if (revocation != null && !call.is(Kind.REVOKED)) {
-            revocation.term.revocationIsDelayed();
+            if (revocation.sequence <= enforcedSequence) {
+                revocation.term.revocationIsDelayed();
+            } else {
+                if (resumed && call.ticks >= limitTicks) {
+                    endedTerms().forEach(ended -> ended.resumeAs(term));
+                }
+                // The receivers are still elected, so none of them misses the election that follows.
+                election = election != null && election.sequence < revocation.sequence ? election : null;
+                revocation = null;
+            }
         }
         // Elected callbacks keep their order while the leadership lasts, because they may depend on each other.
-        boolean blocks = revocation != null || (!call.is(Kind.ELECTED) && firstWaiting(Kind.ELECTED) != null);
+        boolean blocks = revocation != null || (!call.is(Kind.ELECTED) && election != null);
         if (!blocks || call.ticks < limitTicks) {
             return;
         }
         if (call.blockingTicks++ == 0 && revocation != null && !call.is(Kind.REVOKED)) {
-            waiting.stream().map(next -> next.term).filter(Term::hasEnded).forEach(Term::cancel);
+            endedTerms().forEach(Term::cancel);
             log.callbackIsInterrupted(description);
             call.interrupter = new Interrupter(thread);
             call.interrupter.interrupt();
@@ -327,6 +361,10 @@ public final class CallbackQueue {
             abandoned.add(call);
             continueOnSpareThread();
         }
+    }
+
+    private List<Term> endedTerms() {
+        return waiting.stream().map(next -> next.term).filter(Term::hasEnded).toList();
     }
 
     private @Nullable Call firstWaiting(Kind kind) {

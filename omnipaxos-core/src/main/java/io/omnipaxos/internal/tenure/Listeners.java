@@ -23,6 +23,8 @@ final class Listeners {
     /** Null between a revocation and the next election. */
     private volatile @Nullable Election election;
 
+    private long lastToken;
+
     /** One call of {@code elected}. Not a record, because a tenure that resumes is elected again. */
     static final class Election {
 
@@ -57,17 +59,30 @@ final class Listeners {
 
     void elected(CallbackQueue queue, Tenure tenure) {
         if (election == null) {
+            if (tenure.fencingToken() == lastToken) {
+                queue.resumeTenure();
+            } else {
+                queue.endTenure();
+            }
+            lastToken = tenure.fencingToken();
             election = new Election(tenure);
             call(queue, Kind.ELECTED, "elected", listener -> listener.elected(tenure));
         }
     }
 
+    /** As {@link #suspended}, for a tenure that will not resume. */
+    CompletableFuture<Void> revoked(CallbackQueue queue, String reason) {
+        CompletableFuture<Void> returned = suspended(queue, reason);
+        queue.endTenure();
+        return returned;
+    }
+
     /**
-     * Reports the end of the current tenure, unless it was reported already.
+     * Reports a revocation of the current tenure, unless it was reported already.
      *
      * @return completes once the listeners have returned or are abandoned
      */
-    CompletableFuture<Void> revoked(CallbackQueue queue, String reason) {
+    CompletableFuture<Void> suspended(CallbackQueue queue, String reason) {
         Election ended = election;
         if (ended == null) {
             return CompletableFuture.completedFuture(null);
@@ -90,7 +105,7 @@ final class Listeners {
         return entries.stream().map(entry -> entry.step(kind, event, call)).toList();
     }
 
-    private final class Entry implements Leaderships.Registration {
+    final class Entry implements Leaderships.Registration {
 
         private final LeadershipListener listener;
         private volatile boolean removed;

@@ -270,13 +270,14 @@ public final class LocalLeadership implements Leadership {
         if (!suspended) {
             reportEnd(current, tenure, reason);
         }
+        current.callbacks().endTenure();
         suspended = false;
         endHandover(current);
     }
 
     private void reportEnd(Started current, Tenure tenure, String reason) {
         LeadershipContext context = current.context();
-        CompletableFuture<Void> unused = listeners.revoked(current.callbacks(), reason);
+        CompletableFuture<Void> unused = listeners.suspended(current.callbacks(), reason);
         if (context.settings().interruptsOnLoss() && (handover == null || !handover.released)) {
             List<String> interrupted = admissions.interruptRunning(tenure.ballot());
             if (!interrupted.isEmpty()) {
@@ -326,7 +327,7 @@ public final class LocalLeadership implements Leadership {
             return;
         }
         if (admitsWork()) {
-            CompletableFuture<Void> unused = listeners.revoked(current.callbacks(), "the lease lapsed briefly");
+            CompletableFuture<Void> unused = listeners.suspended(current.callbacks(), "the lease lapsed briefly");
             reportEndOfWork(current, election.tenure);
             listeners.elected(current.callbacks(), election.tenure);
         } else {

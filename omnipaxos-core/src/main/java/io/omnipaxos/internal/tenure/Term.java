@@ -1,7 +1,10 @@
 package io.omnipaxos.internal.tenure;
 
 import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * The notifications of a leadership up to and including one revocation. A tenure that resumes has several terms. Its end is signalled
@@ -11,9 +14,13 @@ public final class Term {
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> delayed = new CompletableFuture<>();
+    private final CompletableFuture<Term> resumed = new CompletableFuture<>();
 
     /** For each receiver with an elected step, whether any has begun. Guarded by the queue. */
     private final IdentityHashMap<Object, Boolean> elected = new IdentityHashMap<>(2);
+
+    /** The same for registrations, of which any number can be closed during a term. */
+    private final Map<Object, Boolean> electedRegistrations = new WeakHashMap<>(2);
 
     private volatile boolean cancelled;
 
@@ -24,9 +31,14 @@ public final class Term {
         CompletableFuture<Void> unused = ended.thenRun(action);
     }
 
-    /** Runs an action, which must not block, if the revoked callbacks have to wait for an earlier callback. */
+    /** Runs an action, which must not block, if the revoked callbacks wait for an earlier callback, and the tenure has not resumed in time. */
     public void onDelayedRevocation(Runnable action) {
         CompletableFuture<Void> unused = delayed.thenRun(action);
+    }
+
+    /** Passes the next term to an action, which must not block, if the tenure has resumed and its callbacks wait for an overdue one. */
+    public void onDelayedResumption(Consumer<Term> action) {
+        CompletableFuture<Void> unused = resumed.thenAccept(action);
     }
 
     public boolean hasEnded() {
@@ -46,6 +58,10 @@ public final class Term {
         delayed.complete(null);
     }
 
+    void resumeAs(Term next) {
+        resumed.complete(next);
+    }
+
     void cancel() {
         cancelled = true;
     }
@@ -55,13 +71,14 @@ public final class Term {
      * so it is skipped, and with it the revoked steps of a receiver that was never elected.
      */
     boolean begin(CallbackStep step, boolean postponed) {
+        Map<Object, Boolean> begun = step.receiver() instanceof Listeners.Entry ? electedRegistrations : elected;
         return switch (step.kind()) {
             case ELECTED -> {
                 boolean runs = !cancelled && !(postponed && hasEnded());
-                elected.merge(step.receiver(), runs, Boolean::logicalOr);
+                begun.merge(step.receiver(), runs, Boolean::logicalOr);
                 yield runs;
             }
-            case REVOKED -> elected.getOrDefault(step.receiver(), true);
+            case REVOKED -> begun.getOrDefault(step.receiver(), true);
             case CLEANUP, OTHER -> true;
         };
     }

@@ -2,9 +2,13 @@ package io.omnipaxos.internal.tenure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.concurrent.StalledChannel;
 import io.omnipaxos.internal.tenure.CallbackQueue.Overdue;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
+import io.omnipaxos.leadership.LeadershipListener;
+import io.omnipaxos.leadership.Tenure;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +27,7 @@ class CallbackQueueTest {
 
     private static final int LIMIT = 100;
     private static final int GRACE = 10;
+    private static final int RESUMPTION = 30;
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final BlockingQueue<Runnable> ticks = new LinkedBlockingQueue<>();
@@ -31,6 +36,7 @@ class CallbackQueueTest {
     private final CompletableFuture<Void> release = new CompletableFuture<>();
     private final CallbackQueue queue =
             new CallbackQueue(thread, ticks::add, Duration.ofSeconds(10), new LeadershipLog(""));
+    private final Listeners listeners = new Listeners(new LeadershipLog(""));
 
     @AfterEach
     void close() {
@@ -200,6 +206,89 @@ class CallbackQueueTest {
         assertThat(queue.overdue()).containsExactly(new Overdue("+b", false));
     }
 
+    @Test
+    void aTenureThatResumesInterruptsAndOvertakesNothing() throws InterruptedException {
+        blockInListener();
+
+        for (int pause = 0; pause < 2; pause++) {
+            suspend();
+            tick(RESUMPTION - 1);
+            listeners.elected(queue, tenure(7));
+            tick(LIMIT);
+        }
+
+        assertThat(calls).isEmpty();
+        release.complete(null);
+        expectOnly("-7", "+7", "-7", "+7");
+    }
+
+    @Test
+    void aChangedCallbackIsNotOvertakenByATenureThatResumes() throws InterruptedException {
+        elect(() -> {});
+        queue.add(List.of(step(Kind.OTHER, "x", this::blockInterruptibly)));
+        expect("+a", "+b", "+c", "-x");
+
+        queue.endTerm(steps(Kind.REVOKED, () -> {}));
+        queue.resumeTenure();
+        elect(() -> {});
+        tick(2 * LIMIT);
+
+        release.complete(null);
+        expectOnly("-a", "-b", "-c", "+a", "+b", "+c");
+        assertThat(threads).hasSize(1);
+    }
+
+    @Test
+    void aSuspensionThatLastsEndsALoop() throws InterruptedException {
+        blockInListener();
+
+        suspend();
+        tick(RESUMPTION);
+
+        expectOnly("delayed", "interrupted", "-7");
+    }
+
+    @Test
+    void theEndOfATenureThatHadResumedEndsALoopAtOnce() throws InterruptedException {
+        blockInListener();
+        suspend();
+        listeners.elected(queue, tenure(7));
+        tick(LIMIT);
+
+        Object unused = listeners.revoked(queue, "handover");
+        tick(1);
+
+        expectOnly("delayed", "interrupted", "-7");
+    }
+
+    @Test
+    void anotherTokenEndsALoopAtOnce() throws InterruptedException {
+        blockInListener();
+        suspend();
+
+        listeners.elected(queue, tenure(8));
+        tick(1);
+
+        expect("delayed", "interrupted", "-7", "+8");
+    }
+
+    @Test
+    void aTermDoesNotKeepAClosedListener() throws InterruptedException {
+        listeners.elected(queue, tenure(7));
+        LeadershipListener listener = new LeadershipListener() {};
+        WeakReference<Object> closed = new WeakReference<>(listener);
+
+        listeners.add(listener, queue).close();
+        listener = null;
+
+        expectOnly();
+        for (int attempt = 0; attempt < 10 && closed.get() != null; attempt++) {
+            System.gc();
+            expectOnly();
+        }
+        assertThat(closed.get()).isNull();
+    }
+
     private void abandonElectedCallback() throws InterruptedException {
         elect(release::join);
         expect("+a", "+b");
@@ -214,6 +303,37 @@ class CallbackQueueTest {
 
     private void revoke(Runnable second) {
         queue.endTerm(steps(Kind.REVOKED, second));
+        queue.endTenure();
+    }
+
+    private void suspend() {
+        Object unused = listeners.suspended(queue, "paused");
+    }
+
+    /** Elects a listener whose first call blocks, and lets that become overdue. */
+    private void blockInListener() throws InterruptedException {
+        listeners.add(
+                new LeadershipListener() {
+                    @Override
+                    public void elected(Tenure tenure) {
+                        CallbackQueue.currentTerm().onDelayedRevocation(() -> calls.add("delayed"));
+                        calls.add("+" + tenure.fencingToken());
+                        blockInterruptibly();
+                    }
+
+                    @Override
+                    public void revoked(Tenure tenure, String reason) {
+                        calls.add("-" + tenure.fencingToken());
+                    }
+                },
+                null);
+        listeners.elected(queue, tenure(7));
+        expect("+7");
+        tick(LIMIT);
+    }
+
+    private static Tenure tenure(long token) {
+        return new Tenure(new Ballot(1, token, 0, 1), token);
     }
 
     private List<CallbackStep> steps(Kind kind, Runnable second) {
