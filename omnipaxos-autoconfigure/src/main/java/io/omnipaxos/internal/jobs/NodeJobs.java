@@ -294,6 +294,11 @@ public final class NodeJobs implements AutoCloseable {
         return jobs.values().stream().anyMatch(job -> job.owesResult(startedBy));
     }
 
+    /** See {@link JobTicker#interruptibleRuns}. */
+    public Map<?, List<Thread>> interruptibleRuns() {
+        return ticker.interruptibleRuns();
+    }
+
     public BulkReruns reruns() {
         return reruns;
     }

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.failback.Failback;
 import io.omnipaxos.internal.jdbc.ExhaustedPools;
+import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;
@@ -136,9 +137,11 @@ class NodeLifecycleConfiguration {
                 || !ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", loader)) {
             return null;
         }
+        NodeJobs jobs = NodeJobs.in(context);
         return new ExhaustedPools(
                 context.getBeanFactory(),
                 properties.mode() == OmniPaxosProperties.Mode.DATABASE ? 1 : 0,
+                jobs == null ? Map::of : jobs::interruptibleRuns,
                 new SimpleAsyncTaskExecutor(new DaemonThreadFactory("pool-probe")));
     }
 

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.internal.jobs.engine.Effect;
+import io.omnipaxos.internal.jobs.engine.RunState;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,6 +183,15 @@ public final class JobTicker {
                 changed.add(job);
             }
         }
+    }
+
+    /** The runs at work that a handover would interrupt, each with its threads. */
+    public Map<Run, List<Thread>> interruptibleRuns() {
+        return jobs.values().stream()
+                .filter(job -> job.policy().externalLock() == null)
+                .flatMap(job -> job.activeRuns().stream())
+                .filter(run -> run.state() == RunState.RUNNING)
+                .collect(Collectors.toMap(run -> run, Run::threads));
     }
 
     // What jobs share
