@@ -127,6 +127,26 @@ class ExternalLockSimulationTests {
         assertThat(output).doesNotContain(LEFT_OUT);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @ExtendWith(OutputCaptureExtension.class)
+    void aTimeThatIsPausedAfterAnotherNodeHasStartedItCausesNoWarning(boolean fails, CapturedOutput output) {
+        start(node -> node.cron(MINUTELY));
+        first.work = () -> {
+            second.jobs.pause(SimulatedCluster.JOB).join();
+            if (fails) {
+                FAILS.run();
+            }
+        };
+        for (int time = 0; time < 4; time++) {
+            cluster.pass("1m");
+            second.jobs.resume(SimulatedCluster.JOB).join();
+        }
+
+        assertThat(nodesOfRuns()).hasSize(4).containsOnly(first.pid);
+        assertThat(output).doesNotContain(LEFT_OUT);
+    }
+
     @Test
     void aTimeThatAnotherNodeRunsBetweenTheCheckAndTheLockIsNotRepeated() {
         start(node -> node.cron(MINUTELY));
@@ -208,16 +228,31 @@ class ExternalLockSimulationTests {
         assertThat(status(second).problem().reason()).isEqualTo(JobProblem.Reason.FAILED);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aNodeThatHangsOrCrashesAtOneTenantDelaysNoOtherTenant(boolean crashes) {
-        startWithThreeTenants(5000);
+    @Test
+    void aNodeThatHangsAtOneTenantDelaysNoOtherTenantAndContinuesAsUnderTheLockAlone() {
+        startWithThreeTenants(55_000);
         cluster.pass("1m");
         cluster.started.clear();
         first.work = () -> {
-            cluster.pass(crashes ? "0s" : "50s");
-            crash(first);
+            first.work = () -> {};
+            cluster.pass("50s");
         };
+        cluster.pass("40s");
+
+        assertThat(nodesOfRuns()).containsExactly(first.pid, second.pid, second.pid);
+        assertThat(cluster.starts()).containsOnly("00:02:00");
+
+        cluster.pass("20s");
+        assertThat(cluster.starts()).hasSize(6).endsWith("00:03:00", "00:03:00", "00:03:00");
+        assertThat(outcomes()).containsOnly(Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void aNodeThatCrashesAtOneTenantDelaysNoOtherTenant() {
+        startWithThreeTenants(5000);
+        cluster.pass("1m");
+        cluster.started.clear();
+        first.work = () -> crash(first);
         cluster.pass("40s");
 
         assertThat(nodesOfRuns()).containsExactly(first.pid, second.pid, second.pid);

@@ -64,9 +64,23 @@ public sealed interface Input {
      * An attempt has ended.
      *
      * @param late whether it has followed an {@link Effect.TryLate}
-     * @param decided false if the time has neither run nor been refused, as when the lock's store is unavailable
      */
-    record LockTried(int timer, long time, boolean late, boolean decided) implements Input {}
+    record LockTried(int timer, long time, boolean late, Result result) implements Input {
+
+        public enum Result {
+            RAN,
+            /** Another caller has the lock. */
+            REFUSED,
+            /** The job is paused, or the time has run already. */
+            LEFT_OUT,
+            /** The time has neither run nor been refused, as when the lock's store is unavailable. */
+            UNDECIDED
+        }
+
+        boolean decided() {
+            return result != Result.UNDECIDED;
+        }
+    }
 
     // Results of effects
 

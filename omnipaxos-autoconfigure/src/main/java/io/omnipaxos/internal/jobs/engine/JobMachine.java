@@ -154,9 +154,10 @@ public final class JobMachine {
             timeouts.cancelUnrecorded(cancel.startedBy());
             observed.cancel(cancel.startedBy());
         } else if (input instanceof Input.LockTried tried) {
-            withTimer(tried.timer(), timer -> timer.attempts().ended(tried));
+            ExternalLock lock = Objects.requireNonNull(policy.externalLock());
+            withTimer(tried.timer(), timer -> timer.attempts().ended(tried, lock, observed));
             if (tried.decided()) {
-                observed.lockResponded(Objects.requireNonNull(policy.externalLock()));
+                observed.lockResponded(lock);
             }
         } else if (input instanceof Input.CancelRequested cancel) {
             timeouts.cancelRequested(cancel.runs());

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.jobs.engine;
 
 import static io.omnipaxos.internal.jobs.engine.Schedule.LONG_AGO;
 
+import io.omnipaxos.internal.jobs.engine.Input.LockTried.Result;
 import io.omnipaxos.internal.jobs.engine.Schedule.Adjustment;
 import io.omnipaxos.internal.jobs.engine.Schedule.Context;
 import io.omnipaxos.service.job.JobRecord;
@@ -23,6 +24,8 @@ final class LockAttempts {
     /** Covers the way from a timer to its lock, and the difference between the clocks of two nodes. */
     private static final long MARGIN_MILLIS = 500;
 
+    private static final int LEFT_OUT_THRESHOLD = 3;
+
     private final Step step;
     private final int timer;
     private final Schedule schedule;
@@ -39,6 +42,11 @@ final class LockAttempts {
 
     private long triedLate = LONG_AGO;
 
+    private long leftOut = LONG_AGO;
+
+    /** Stays at the threshold, so that the notice is emitted once. */
+    private int leftOutSinceRun;
+
     LockAttempts(Step step, int timer, Schedule schedule, long registeredAt) {
         this.step = step;
         this.timer = timer;
@@ -46,7 +54,7 @@ final class LockAttempts {
         this.registeredAt = registeredAt;
     }
 
-    void ended(Input.LockTried attempt) {
+    void ended(Input.LockTried attempt, ExternalLock lock, ObservedRuns observed) {
         long now = step.view().now();
         late = attempt.late() ? LONG_AGO : late;
         if (!attempt.decided()) {
@@ -59,6 +67,27 @@ final class LockAttempts {
                     && attempt.time() <= OverdueRule.timeAfter(schedule, triedUntil);
             triedFrom = continues ? triedFrom : attempt.time();
             triedUntil = Math.max(now, attempt.time());
+        }
+        if (lock.atLeastMillis() == 0 && leftOutSinceRun < LEFT_OUT_THRESHOLD) {
+            countLeftOut(attempt, observed);
+        }
+    }
+
+    /** Without a minimum duration, the lock alone lets a slower node repeat a short run, and a method with local state may depend on that. */
+    private void countLeftOut(Input.LockTried attempt, ObservedRuns observed) {
+        View view = step.view();
+        if (attempt.result() == Result.RAN) {
+            leftOutSinceRun = 0;
+        } else if (attempt.result() == Result.LEFT_OUT
+                && !attempt.late()
+                && attempt.time() != leftOut
+                && !view.record().paused()
+                && observed.runsFor(attempt.time(), view.record())
+                        .anyMatch(run -> run.claim().node() != view.pid())) {
+            leftOut = attempt.time();
+            if (++leftOutSinceRun == LEFT_OUT_THRESHOLD) {
+                step.emit(new Notice.TimesLeftOut(leftOutSinceRun));
+            }
         }
     }
 

@@ -16,6 +16,9 @@ public sealed interface Notice extends Effect {
 
     record TimesPassed(PassedTimes times, boolean cron) implements Notice {}
 
+    /** Since its last run, this node has left out cron times that other nodes had run, although the lock alone would allow them. */
+    record TimesLeftOut(int count) implements Notice {}
+
     /** A wrong clock had put the next time far into the future. */
     record CursorCorrected(long wasDue, long now) implements Notice {}
 

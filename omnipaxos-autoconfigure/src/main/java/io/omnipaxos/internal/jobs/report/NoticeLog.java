@@ -50,6 +50,14 @@ final class NoticeLog {
             interrupted(job, interrupted.claim(), "lost its leadership before it reported a result");
         } else if (notice instanceof Notice.TimesPassed passed) {
             passed(job, passed.times(), passed.cron());
+        } else if (notice instanceof Notice.TimesLeftOut leftOut) {
+            log.warn(
+                    "This replica has left out {} times of the job {} without a run of its own, because other replicas"
+                            + " had run them. ShedLock alone could have repeated them here. If every replica must run the"
+                            + " method, for example to empty a queue in memory, use fixedDelay or remove @SchedulerLock."
+                            + " Otherwise set lockAtLeastFor, which ends this warning",
+                    leftOut.count(),
+                    job.name());
         } else if (notice instanceof Notice.CursorCorrected corrected) {
             log.warn(
                     "The job {} was next due at {}, which is later than its schedule allows. It continues from {}."

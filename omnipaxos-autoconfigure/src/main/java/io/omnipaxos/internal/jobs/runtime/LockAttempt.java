@@ -4,10 +4,10 @@ import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.engine.CronSchedule;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.engine.Input;
+import io.omnipaxos.internal.jobs.engine.Input.LockTried.Result;
 import io.omnipaxos.internal.jobs.engine.Input.Written;
 import io.omnipaxos.internal.jobs.engine.RunRef;
 import io.omnipaxos.internal.jobs.engine.Schedule;
-import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import java.lang.reflect.Method;
@@ -26,7 +26,6 @@ public final class LockAttempt implements JobWork {
 
     private final Job job;
     private final JobTask task;
-    private final LeftOutTimes leftOutTimes;
     private final long deadline;
     private final boolean expectsSeveralCalls;
     private final RunRef ref;
@@ -49,7 +48,6 @@ public final class LockAttempt implements JobWork {
     LockAttempt(Job job, TimerBinding timer, long time, long deadline, boolean expectsSeveralCalls) {
         this.job = job;
         this.task = timer.task();
-        this.leftOutTimes = timer.observed().leftOutTimes();
         this.deadline = deadline;
         this.expectsSeveralCalls = expectsSeveralCalls;
         this.ref = RunRef.observed(timer.id(), claim(time, job.clock().millis(), 1));
@@ -107,28 +105,24 @@ public final class LockAttempt implements JobWork {
 
     private void changed() {
         if (run.state().isOver()) {
-            boolean decided = taken.get() || (run.failure() == null && !staysOpen);
-            job.submit(new Input.LockTried(ref.timer(), time(), isLate(), decided));
+            job.submit(new Input.LockTried(ref.timer(), time(), isLate(), result()));
             // A late attempt is repeated until its time is reported as missed.
             if (taken.get() || (run.failure() != null && !isLate())) {
                 job.changed(ref, run);
             }
             answer.complete(Written.UNKNOWN);
-            if (leftOut && !staysOpen && !isLate() && hasRunElsewhere()) {
-                leftOutTimes.leftOut(time());
-            } else if (!leftOut && taken.get()) {
-                leftOutTimes.ran();
-            }
         } else if (taken.get()) {
             job.changed(ref, run);
         }
     }
 
-    private boolean hasRunElsewhere() {
-        return job.record().runs().stream()
-                .map(RunRecord::claim)
-                .anyMatch(other -> other.scheduledAt() == time()
-                        && other.node() != ref.claim().node());
+    private Result result() {
+        if (!taken.get() && (run.failure() != null || staysOpen)) {
+            return Result.UNDECIDED;
+        } else if (leftOut) {
+            return Result.LEFT_OUT;
+        }
+        return taken.get() ? Result.RAN : Result.REFUSED;
     }
 
     long time() {

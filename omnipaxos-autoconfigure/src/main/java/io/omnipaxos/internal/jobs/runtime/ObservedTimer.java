@@ -14,7 +14,6 @@ final class ObservedTimer {
 
     private final Job job;
     private final TimerBinding timer;
-    private final LeftOutTimes leftOutTimes;
 
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Call> previousCall = new ThreadLocal<>();
@@ -26,11 +25,6 @@ final class ObservedTimer {
     ObservedTimer(Job job, TimerBinding timer) {
         this.job = job;
         this.timer = timer;
-        this.leftOutTimes = new LeftOutTimes(job);
-    }
-
-    LeftOutTimes leftOutTimes() {
-        return leftOutTimes;
     }
 
     void fire() {
@@ -80,7 +74,7 @@ final class ObservedTimer {
             Launcher.Launch unused =
                     timer.task().launcher().launch(() -> attempt.get().proceed(), () -> {});
         } catch (RejectedExecutionException shutDown) {
-            job.submit(new Input.LockTried(timer.id(), time, true, false));
+            job.submit(new Input.LockTried(timer.id(), time, true, Input.LockTried.Result.UNDECIDED));
         }
     }
 }
