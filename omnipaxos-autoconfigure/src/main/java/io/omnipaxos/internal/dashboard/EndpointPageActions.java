@@ -3,6 +3,7 @@ package io.omnipaxos.internal.dashboard;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.actuate.OmniPaxosEndpoint;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,15 +20,22 @@ public class EndpointPageActions implements PageActions, SmartInitializingSingle
     private final OmniPaxosEndpoint endpoint;
     private final @Nullable Boolean direct;
     private final Supplier<@Nullable String> path;
+    private final BooleanSupplier secured;
 
     /**
      * @param direct the opt-in, or null if the property is not set
      * @param path supplies the endpoint's path on the application's port, or null if it has none
+     * @param secured whether Spring Security filters the application's requests
      */
-    public EndpointPageActions(OmniPaxosEndpoint endpoint, @Nullable Boolean direct, Supplier<@Nullable String> path) {
+    public EndpointPageActions(
+            OmniPaxosEndpoint endpoint,
+            @Nullable Boolean direct,
+            Supplier<@Nullable String> path,
+            BooleanSupplier secured) {
         this.endpoint = endpoint;
         this.direct = direct;
         this.path = path;
+        this.secured = secured;
     }
 
     @Override
@@ -36,6 +44,12 @@ public class EndpointPageActions implements PageActions, SmartInitializingSingle
             LOG.warn(
                     "The live view is read-only, because its port does not serve the endpoint. To enable its actions, {}",
                     OPT_IN);
+        } else if (isDirect() && !secured.getAsBoolean()) {
+            LOG.warn(
+                    "Every client that reaches the live view can pause jobs, release locks and move the leadership, because"
+                            + " omnipaxos.dashboard.direct-actions is true and Spring Security is not in use. Unless a proxy or a"
+                            + " filter protects the page, restrict /omnipaxos-dashboard/** to operators with Spring Security, or"
+                            + " remove the property");
         }
     }
 

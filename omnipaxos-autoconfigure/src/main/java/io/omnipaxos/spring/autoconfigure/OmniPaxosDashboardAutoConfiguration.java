@@ -17,6 +17,7 @@ import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -27,10 +28,12 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** Auto-configuration for the page that shows the node; switched off by default. */
@@ -104,6 +107,8 @@ public final class OmniPaxosDashboardAutoConfiguration {
     static class DashboardActionsConfiguration {
 
         private static final EndpointId ENDPOINT = EndpointId.of("omnipaxos");
+        private static final String REACTIVE_SECURITY_FILTER =
+                "org.springframework.security.web.server.WebFilterChainProxy";
 
         /** Null, unless the write operations of the endpoint are permitted. */
         @Bean
@@ -113,16 +118,30 @@ public final class OmniPaxosDashboardAutoConfiguration {
                 EndpointAccessResolver access,
                 OmniPaxosProperties properties,
                 ObjectProvider<PathMappedEndpoints> webEndpoints,
-                Environment environment) {
+                ApplicationContext context) {
             if (access.accessFor(ENDPOINT, Access.READ_ONLY) != Access.UNRESTRICTED) {
                 return null;
             }
-            boolean samePort = ManagementPortType.get(environment) == ManagementPortType.SAME;
+            boolean samePort = ManagementPortType.get(context.getEnvironment()) == ManagementPortType.SAME;
             return new EndpointPageActions(
-                    omniPaxosEndpoint, properties.dashboard().directActions(), () -> {
+                    omniPaxosEndpoint,
+                    properties.dashboard().directActions(),
+                    () -> {
                         PathMappedEndpoints paths = samePort ? webEndpoints.getIfUnique() : null;
                         return paths == null ? null : paths.getPath(ENDPOINT);
-                    });
+                    },
+                    () -> hasSecurityFilter(context));
+        }
+
+        private static boolean hasSecurityFilter(ApplicationContext context) {
+            ClassLoader loader = context.getClassLoader();
+            if (context.containsBean("springSecurityFilterChain")) {
+                return true;
+            } else if (!ClassUtils.isPresent(REACTIVE_SECURITY_FILTER, loader)) {
+                return false;
+            }
+            Class<?> filter = ClassUtils.resolveClassName(REACTIVE_SECURITY_FILTER, loader);
+            return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, filter, false, false).length > 0;
         }
     }
 }

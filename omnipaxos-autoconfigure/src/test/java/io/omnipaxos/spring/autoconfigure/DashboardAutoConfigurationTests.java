@@ -6,12 +6,17 @@ import io.omnipaxos.spring.dashboard.DashboardActions;
 import io.omnipaxos.spring.dashboard.DashboardController;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 
 class DashboardAutoConfigurationTests {
@@ -85,6 +90,23 @@ class DashboardAutoConfigurationTests {
                 .run(context -> assertThat(
                                 context.getBeanProvider(DashboardActions.class).getIfAvailable())
                         .isNull());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, UNRESTRICTED, true", "false, UNRESTRICTED, false", "true, READ_ONLY, false"})
+    @ExtendWith(OutputCaptureExtension.class)
+    void warnsOfDirectActionsWithoutSpringSecurity(
+            boolean direct, String access, boolean warns, CapturedOutput output) {
+        servlet.withPropertyValues(
+                        ON,
+                        "omnipaxos.dashboard.direct-actions=" + direct,
+                        "management.endpoint.omnipaxos.access=" + access)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output.getOut().lines().filter(line -> line.contains("Every client that reaches the live view")))
+                .hasSize(warns ? 1 : 0)
+                .allSatisfy(line ->
+                        assertThat(line).contains("WARN", "direct-actions", "restrict /omnipaxos-dashboard/**"));
     }
 
     @Test

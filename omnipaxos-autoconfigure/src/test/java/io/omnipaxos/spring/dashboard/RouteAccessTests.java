@@ -41,6 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 class RouteAccessTests {
 
     private static final String OPT_IN = "omnipaxos.dashboard.direct-actions=true";
+    private static final String UNPROTECTED = "Every client that reaches the live view";
     private static final String PAGE = "/omnipaxos-dashboard";
     private static final String ENDPOINT = "/actuator/omnipaxos";
 
@@ -138,7 +139,7 @@ class RouteAccessTests {
                                 .contains("\"outcome\"")
                                 .doesNotContain(OPT_IN));
         await().until(this::isPaused);
-        assertThat(output).doesNotContain("The live view is read-only");
+        assertThat(output).doesNotContain("The live view is read-only", UNPROTECTED);
     }
 
     @ParameterizedTest
