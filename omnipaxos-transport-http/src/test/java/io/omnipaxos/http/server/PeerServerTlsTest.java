@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.omnipaxos.http.Certificates;
 import io.omnipaxos.http.HttpTransport;
 import io.omnipaxos.http.Nodes;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -38,6 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Node 2 serves TLS alone; node 1 has a key of its own, and each trusts the other's certificate. */
 @Timeout(120)
@@ -102,7 +107,7 @@ class PeerServerTlsTest {
     @Test
     void aCertificateThatTheServerDoesNotTrustIsRefused() {
         try (HttpTransport stranger = one(mutualTls("stranger", "two"))) {
-            assertRefusedAfterItsHandshake(stranger);
+            assertRefusedAfterItsHandshake(stranger, "Empty client certificate chain");
         }
         assertThat(inboxOfTwo.received).isEmpty();
     }
@@ -115,7 +120,7 @@ class PeerServerTlsTest {
         tlsOfTwo.renew(certificates.material("two", "authority"));
 
         try (HttpTransport expired = one(mutualTls("expired", "two"))) {
-            assertRefusedAfterItsHandshake(expired);
+            assertRefusedAfterItsHandshake(expired, "NotAfter");
         }
         assertThat(inboxOfTwo.received).isEmpty();
         try (HttpTransport valid = one(mutualTls("valid", "two"))) {
@@ -260,8 +265,21 @@ class PeerServerTlsTest {
     }
 
     /** In TLS 1.3, a client writes before the server has checked its certificate, and can meet the reset before it reads the alert. */
-    private static void assertRefusedAfterItsHandshake(HttpTransport transport) {
-        assertRefused(transport, error -> error.startsWith("TLS failed (") || error.startsWith("connection lost ("));
+    private static void assertRefusedAfterItsHandshake(HttpTransport transport, String reasonOfServer) {
+        Logger logger = (Logger) LoggerFactory.getLogger(Refusals.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            assertRefused(
+                    transport, error -> error.startsWith("TLS failed (") || error.startsWith("connection lost ("));
+            await().untilAsserted(() -> assertThat(log.list)
+                    .anySatisfy(
+                            event -> assertThat(event.getFormattedMessage()).contains("TLS failed (", reasonOfServer)));
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 
     private static void assertRefused(HttpTransport transport, Predicate<String> isExpected) {
