@@ -3,17 +3,22 @@ package io.omnipaxos.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.faults.check.Progress;
+import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.cluster.Node;
+import io.omnipaxos.faults.history.History;
 import io.omnipaxos.faults.node.Condition;
 import io.omnipaxos.faults.node.NodeApplication;
 import io.omnipaxos.faults.outbox.Damage;
+import io.omnipaxos.faults.shop.Activity;
 import io.omnipaxos.faults.shop.Customers;
 import io.omnipaxos.faults.shop.Incident;
 import io.omnipaxos.faults.shop.Incident.Type;
 import io.omnipaxos.faults.shop.Outcome;
+import io.omnipaxos.faults.shop.Outcome.Loss;
 import io.omnipaxos.faults.shop.ShopApplication;
 import io.omnipaxos.faults.shop.ShopJob;
 import io.omnipaxos.faults.shop.ShopJob.Guard;
+import io.omnipaxos.faults.shop.ShopJob.Work;
 import io.omnipaxos.faults.shop.ShopReport;
 import io.omnipaxos.faults.shop.ShopTables;
 import io.omnipaxos.fixtures.DatabaseServer;
@@ -27,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
@@ -38,12 +44,14 @@ final class DefaultsScenario {
 
     private static final int ATTEMPTS_TO_AIM = 3;
 
+    /** Each failback doubles the next delay, up to this. */
+    private static final Duration LONGEST_FAILBACK_DELAY = Cluster.FAILBACK_DELAY.multipliedBy(64);
+
     private final Run run;
     private final List<Node> nodes;
     private final ShopTables tables;
     private final Customers customers;
     private final ShopReport report = new ShopReport();
-    private final List<String> violations = new ArrayList<>();
 
     /** The choices for one fault. They are drawn together, so that timing does not affect what a seed selects. */
     private record Strike(Incident incident, int follower, Relay.Fault cut, Duration delay) {}
@@ -55,9 +63,38 @@ final class DefaultsScenario {
         this.customers = customers;
     }
 
-    /** Throws an {@link AssertionError} as soon as the cluster does not recover, and at the end if a job has violated a rule. */
+    /** Throws an {@link AssertionError} as soon as the cluster does not recover, and at the end if a rule was violated. */
     static void run(Settings settings) throws IOException {
-        int faults = Scenario.onNewCluster(settings, "defaults", run -> {
+        play(settings, outcomes -> {
+            assertThat(violations(outcomes)).as("violations").isEmpty();
+            System.out.println("Passed with " + outcomes.size() + " faults");
+        });
+    }
+
+    /** Plays the same faults on a release and on the current version. Only the latter must satisfy the rules. */
+    static void compare(Settings release, Settings current) throws IOException {
+        List<Outcome> control = play(release, outcomes -> {});
+        play(current, outcomes -> {
+            System.out.println(ShopReport.sideBySide(release.firstRelease().name(), control, outcomes));
+            assertThat(violations(outcomes)).as("violations").isEmpty();
+            for (int i = 0; i < outcomes.size(); i++) {
+                assertThat(outcomes.get(i).worseThan(control.get(i)))
+                        .as(
+                                "jobs that did worse than the control in %s",
+                                control.get(i).incident())
+                        .isEmpty();
+            }
+        });
+    }
+
+    private static List<String> violations(List<Outcome> outcomes) {
+        return outcomes.stream()
+                .flatMap(outcome -> outcome.violations().stream().map(text -> outcome.incident() + ": " + text))
+                .toList();
+    }
+
+    private static List<Outcome> play(Settings settings, Consumer<List<Outcome>> verdict) throws IOException {
+        return Scenario.onNewCluster(settings, "defaults", run -> {
             DatabaseServer server = run.cluster().database().server();
             try (var connection = new SingleConnectionDataSource(server.url(server.administrator()), true)) {
                 ShopTables tables = new ShopTables(new JdbcTemplate(connection));
@@ -66,17 +103,19 @@ final class DefaultsScenario {
                 run.start(nodes);
                 try (Customers customers =
                         new Customers(nodes.stream().map(Node::url).toList())) {
-                    return new DefaultsScenario(run, tables, customers).injectFaults(settings);
+                    List<Outcome> outcomes = new DefaultsScenario(run, tables, customers).injectFaults(settings);
+                    verdict.accept(outcomes);
+                    return outcomes;
                 }
             }
         });
-        System.out.println("Passed with " + faults + " faults");
     }
 
-    private int injectFaults(Settings settings) throws IOException {
+    private List<Outcome> injectFaults(Settings settings) throws IOException {
         List<Incident> plan = settings.plan();
         Deck<Type> deck = new Deck<>(Type.round(), run.random());
         int count = Math.max(settings.count(), plan.isEmpty() ? Type.round().size() : plan.size());
+        List<Outcome> outcomes = new ArrayList<>();
         int number = 0;
         try {
             awaitRecovery(Instant.now());
@@ -93,7 +132,8 @@ final class DefaultsScenario {
                                 run.anyOf(List.of(Relay.Fault.values())),
                                 Duration.ofMillis(run.random().nextInt(1_700, 2_700))));
                 report.add(plan.isEmpty() ? incident.type().toString() : incident.toString(), outcome);
-                check(title, outcome);
+                outcomes.add(outcome);
+                check(outcome);
             }
         } catch (ConditionTimeoutException stuck) {
             System.out.println("  responses: " + customers.takeStatuses());
@@ -101,8 +141,7 @@ final class DefaultsScenario {
         } finally {
             System.out.println("\n" + report);
         }
-        assertThat(violations).as("violations").isEmpty();
-        return number;
+        return outcomes;
     }
 
     private Outcome suffer(String title, Strike strike) throws IOException {
@@ -110,7 +149,11 @@ final class DefaultsScenario {
         long since = System.nanoTime();
         Optional<Node> replaced =
                 incident.type() == Type.EMPTY_DISK ? Optional.of(replaceDisk(strike)) : Optional.empty();
+        if (incident.type() == Type.FAILBACK) {
+            run.cluster().preferredLeader().links().forEach(link -> link.cut(Relay.Fault.REFUSE));
+        }
         Node leader = aim(strike);
+        List<Node> bystanders = bystanders(strike, leader);
         String source = leader.source();
         System.out.println(title + " under " + source + " at " + Instant.now());
         Instant struck = Instant.now();
@@ -125,11 +168,43 @@ final class DefaultsScenario {
             damage.put(job, tables.damage(job));
             tables.takeover(job, source).ifPresent(time -> takeovers.put(job, Duration.between(struck, time)));
         }
-        if (replaced.isPresent()) {
-            // The readmission may have waited for the runs.
+        if (incident.type() == Type.FAILBACK) {
+            bounded("the preferred node leads")
+                    .atMost(Progress.BOUND.plus(LONGEST_FAILBACK_DELAY))
+                    .until(() -> isInProgress(Activity.TASK, run.cluster().preferredLeader()));
+        }
+        if (replaced.isPresent() || incident.type() == Type.FAILBACK) {
+            // The readmission or the failback may have waited for the runs.
             awaitRecovery(Instant.now());
         }
-        return new Outcome(incident, Duration.between(struck, removed), damage, takeovers);
+        return new Outcome(incident, Duration.between(struck, removed), damage, takeovers, losses(bystanders, struck));
+    }
+
+    /** Returns the nodes that stay healthy and reach a quorum. */
+    private List<Node> bystanders(Strike strike, Node leader) {
+        List<Node> followers = run.cluster().nodesExcept(leader);
+        return switch (strike.incident().type()) {
+            case PAUSE, CUT_OFF, KILL -> followers;
+            case FOLLOWER_PAUSE -> run.cluster().nodesExcept(followers.get(strike.follower()));
+            case FOLLOWER_STALL -> List.of(leader);
+            case EMPTY_DISK, FAILBACK -> connected().toList();
+            case OUTAGE, BURST -> List.of();
+        };
+    }
+
+    private List<Loss> losses(List<Node> bystanders, Instant struck) {
+        History history = run.history().read();
+        // A readmission or a failback waits for the runs, and then ends the leader task as any handover does.
+        Instant endOfRuns = tables.lastWrite(new ShopJob(Work.MAIL, Guard.UNNAMED));
+        List<Loss> losses = new ArrayList<>();
+        for (Node node : bystanders) {
+            for (Activity activity : Activity.values()) {
+                activity.endAfter(struck, history, node.source())
+                        .filter(end -> activity != Activity.TASK || end.isBefore(endOfRuns))
+                        .ifPresent(end -> losses.add(new Loss(node.source(), activity, Duration.between(struck, end))));
+            }
+        }
+        return losses;
     }
 
     /** Leaves the new process cut off, so that it returns in mid-run however long it takes to start. */
@@ -147,15 +222,29 @@ final class DefaultsScenario {
     /** Returns the leader once all jobs are in mid-run on it. On a busy machine, the leadership can move before that. */
     private Node aim(Strike strike) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS_TO_AIM; attempt++) {
+            bounded("each node holds its lock and its name, and runs its job").until(this::bystandersWork);
             Node leader = gather();
             startJobs(leader, strike);
-            if (running(leader) == ShopJob.ALL.size() && holdsBoth(leader)) {
+            if (running(leader) == ShopJob.ALL.size()
+                    && holdsBoth(leader)
+                    && isInProgress(Activity.TASK, leader)
+                    && bystandersWork()) {
                 return leader;
             }
             System.out.println("Not all jobs run on the leader. Trying again");
             awaitEndOfRuns(strike.incident());
         }
         throw new AssertionError("The jobs do not stay on one leader, even without a fault");
+    }
+
+    private boolean bystandersWork() {
+        return connected()
+                .allMatch(node -> Stream.of(Activity.LOCK, Activity.NAME, Activity.RUN)
+                        .allMatch(activity -> isInProgress(activity, node)));
+    }
+
+    private boolean isInProgress(Activity activity, Node node) {
+        return activity.isInProgress(run.history().read(), node.source());
     }
 
     private Node gather() {
@@ -183,6 +272,7 @@ final class DefaultsScenario {
         switch (strike.incident().type()) {
             case PAUSE -> pause(leader, strike);
             case FOLLOWER_PAUSE -> pause(run.cluster().nodesExcept(leader).get(strike.follower()), strike);
+            case FOLLOWER_STALL -> stall(run.cluster().nodesExcept(leader), strike);
             case OUTAGE -> cut(run.cluster().links(), strike);
             case CUT_OFF -> cut(leader.links(), strike);
             case KILL -> {
@@ -195,7 +285,7 @@ final class DefaultsScenario {
                 run.start(List.of(leader));
             }
             case BURST -> customers.burst();
-            case EMPTY_DISK -> run.cluster().links().forEach(Relay::mend);
+            case EMPTY_DISK, FAILBACK -> run.cluster().links().forEach(Relay::mend);
         }
     }
 
@@ -203,6 +293,16 @@ final class DefaultsScenario {
         node.process().pause();
         Run.proceed(strike.incident().length());
         node.process().resume();
+    }
+
+    private static void stall(List<Node> followers, Strike strike) throws IOException {
+        for (Node follower : followers) {
+            follower.activate(Condition.STALLED_DISK);
+        }
+        Run.proceed(strike.incident().length());
+        for (Node follower : followers) {
+            follower.deactivate(Condition.STALLED_DISK);
+        }
     }
 
     private static void cut(List<Relay> links, Strike strike) {
@@ -224,12 +324,9 @@ final class DefaultsScenario {
                         && connected().allMatch(node -> running(node) == 0));
     }
 
-    private void check(String title, Outcome outcome) {
+    private void check(Outcome outcome) {
         System.out.println("  " + outcome + ", responses: " + customers.takeStatuses());
-        for (String violation : outcome.violations()) {
-            System.out.println("  VIOLATION: " + violation);
-            violations.add(title + ": " + violation);
-        }
+        outcome.violations().forEach(violation -> System.out.println("  VIOLATION: " + violation));
         assertThat(tables.repeatedExports())
                 .as("times that a key or a short job committed twice")
                 .isEmpty();

@@ -22,13 +22,13 @@ interface Scenario<T> {
         Path directory = Files.createTempDirectory(Files.createDirectories(settings.directory()), name + "-");
         Path events = Files.createDirectory(directory.resolve("history"));
         System.out.println("Running with " + settings + " in " + directory);
-        try (Cluster cluster = new Cluster(settings.target(), null, settings.nodes(), Release.current(), directory)) {
+        Release release = settings.firstRelease();
+        try (Cluster cluster = new Cluster(settings.target(), null, settings.nodes(), release, directory)) {
             Recorder recorder = new Recorder(events, "suite");
             FaultSuite.configure(settings, cluster, recorder);
             cluster.open(events);
             Random random = new Random(settings.seed());
-            return scenario.play(
-                    new Run(cluster, Release.current(), random, recorder, new HistoryReader(events), null));
+            return scenario.play(new Run(cluster, release, random, recorder, new HistoryReader(events), null));
         } catch (SQLException | RuntimeException | AssertionError failure) {
             throw new AssertionError(failure + "\nSee " + directory + ", and repeat with " + settings, failure);
         }

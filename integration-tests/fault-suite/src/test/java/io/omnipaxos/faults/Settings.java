@@ -75,8 +75,12 @@ record Settings(
             throw new IllegalArgumentException(
                     "Set either faults.url or faults.target (embedded, postgresql, mariadb)");
         }
-        if (work != Job.Selection.NONE && (target == Target.EXTERNAL || release != null)) {
-            throw new IllegalArgumentException("faults.work needs a faults.target and the current version");
+        if (work != Job.Selection.NONE && target == Target.EXTERNAL) {
+            throw new IllegalArgumentException("faults.work needs a faults.target");
+        }
+        if (work != Job.Selection.NONE && work != Job.Selection.DEFAULTS && release != null) {
+            throw new IllegalArgumentException(
+                    "faults.work=" + work + " needs the current version. Remove faults.release");
         }
         if (nodes != DEFAULT_NODES && (nodes != 2 || target == Target.EMBEDDED || work == Job.Selection.NONE)) {
             throw new IllegalArgumentException("faults.nodes must be 3, or 2 in database mode with faults.work");

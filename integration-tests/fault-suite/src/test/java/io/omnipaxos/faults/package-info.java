@@ -15,6 +15,7 @@
  *   <li>{@code release}: a directory with the jars that the nodes start with, such as
  *       {@code ../../omnipaxos-autoconfigure/src/released/0.3.0}. Such a run has no aimed faults, forced releases,
  *       or hung jobs, and only the cron jobs. From release 0.4.0, {@code keys=true} adds the other jobs and the keys.
+ *       From release 0.6.0, it also applies to {@code work=defaults}.
  *   <li>{@code virtual-threads=true}: sets {@code spring.threads.virtual.enabled} on the nodes. Before Java 21, they
  *       get the same scheduler with platform threads.
  *   <li>{@code java-home}: the JDK of the nodes.

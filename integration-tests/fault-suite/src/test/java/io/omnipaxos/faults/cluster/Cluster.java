@@ -6,6 +6,7 @@ import io.omnipaxos.faults.application.Ledger;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.outbox.RelayApplication;
+import io.omnipaxos.faults.shop.Bystanders;
 import io.omnipaxos.faults.shop.ShopApplication;
 import io.omnipaxos.faults.workload.CronJobs;
 import io.omnipaxos.faults.workload.Effects;
@@ -35,6 +36,9 @@ public final class Cluster implements AutoCloseable {
      * shorter one, a busy leader loses its lease whenever statements time out, which would hide unsafe renewals.
      */
     public static final Duration LEASE = Duration.ofMillis(4_500);
+
+    /** The shop's first delay of a failback. */
+    public static final Duration FAILBACK_DELAY = Duration.ofSeconds(1);
 
     private final Target target;
     private final Path directory;
@@ -110,10 +114,20 @@ public final class Cluster implements AutoCloseable {
             nodes.forEach(node -> node.useApplication(RelayApplication.class));
         } else if (selection == Job.Selection.DEFAULTS) {
             nodes.forEach(node -> node.useApplication(ShopApplication.class));
+            set("omnipaxos.names.preferred", Bystanders.REGION);
+            set("omnipaxos.handover.failback-delay", FAILBACK_DELAY);
+            preferredLeader().set("omnipaxos.leader-priority", 1);
         } else if (selection != Job.Selection.COMPARISON) {
             set("omnipaxos.handover.drain-timeout", Duration.ofMillis(300));
         }
-        set("spring.task.scheduling.pool.size", selection.jobs().size() + 12);
+        // The shop's bystanders occupy two threads.
+        int threads = selection == Job.Selection.DEFAULTS ? 14 : 12;
+        set("spring.task.scheduling.pool.size", selection.jobs().size() + threads);
+    }
+
+    /** Returns the node of the shop that failback selects. */
+    public Node preferredLeader() {
+        return nodes.get(0);
     }
 
     /** Returns a version of the application that no node has had. */

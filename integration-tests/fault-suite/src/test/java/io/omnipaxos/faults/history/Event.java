@@ -104,6 +104,10 @@ public record Event(String source, Kind kind, String subject, long value, long s
         RELAY_LEFT,
         /** A relay read this many rows at the start of this event, and has committed their delivery. */
         RELAY_COMMITTED,
+        /** A lock, name, run or task of the shop's bystanders has begun. The value is the time in epoch milliseconds. */
+        ACTIVITY_BEGUN,
+        /** The same has ended. */
+        ACTIVITY_ENDED,
         /** A node has reached the state that the subject names. */
         STATE,
         /** The suite began to inject a fault. */

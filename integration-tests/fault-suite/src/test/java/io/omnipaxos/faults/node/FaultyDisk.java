@@ -13,7 +13,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /** Delays the writes of the file storage while the disk is slow or stalled. */
-record FaultyDisk(Path directory) implements BeanPostProcessor {
+public record FaultyDisk(Path directory) implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {

@@ -11,7 +11,7 @@ import org.springframework.boot.convert.DurationStyle;
 /**
  * A fault that strikes the shop in mid-run.
  *
- * @param length zero unless it is a pause, an outage or a cut-off
+ * @param length zero unless it is a pause, a stall, an outage or a cut-off
  */
 public record Incident(Type type, Duration length) {
 
@@ -24,11 +24,13 @@ public record Incident(Type type, Duration length) {
     public enum Type {
         PAUSE(4),
         FOLLOWER_PAUSE(1),
+        FOLLOWER_STALL(1),
         OUTAGE(2),
         CUT_OFF(2),
         KILL(1),
         BURST(1),
-        EMPTY_DISK(1);
+        EMPTY_DISK(1),
+        FAILBACK(1);
 
         private final int weight;
 
@@ -44,7 +46,7 @@ public record Incident(Type type, Duration length) {
         }
 
         boolean hasLength() {
-            return this != KILL && this != BURST && this != EMPTY_DISK;
+            return this != KILL && this != BURST && this != EMPTY_DISK && this != FAILBACK;
         }
 
         @Override
@@ -85,7 +87,8 @@ public record Incident(Type type, Duration length) {
     public Duration work() {
         return switch (type) {
             case PAUSE, KILL -> Duration.ofSeconds(7);
-            case FOLLOWER_PAUSE, OUTAGE, CUT_OFF -> length.plusSeconds(7);
+            case FOLLOWER_PAUSE, FOLLOWER_STALL, OUTAGE, CUT_OFF -> length.plusSeconds(7);
+            case FAILBACK -> Duration.ofSeconds(12);
             case BURST, EMPTY_DISK -> Duration.ofSeconds(20);
         };
     }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.faults.application.ShedLockSetup;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.node.FaultyDisk;
 import io.omnipaxos.faults.node.NodeApplication;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.node.RestartableNode;
@@ -29,12 +30,12 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The application of a node process, with long jobs, a keyed job, and requests that take locks. */
+/** The application of a node process, with long jobs, a keyed job, requests that take locks, and bystanders. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableScheduling
 @EnableSchedulerLock(defaultLockAtMostFor = ShopApplication.LOCK_AT_MOST, order = 0)
-@Import({ShopTables.class, ShopJobs.class, ShopControls.class})
+@Import({ShopTables.class, ShopJobs.class, ShopControls.class, Bystanders.class})
 public class ShopApplication {
 
     /** The state of a node whose web server runs, even if it reaches no peer. */
@@ -54,6 +55,11 @@ public class ShopApplication {
     @Bean
     Recorder recorder(@Value("${node.history}") String directory, @Value("${node.source}") String source) {
         return new Recorder(Path.of(directory), source);
+    }
+
+    @Bean
+    static FaultyDisk faultyDisk() {
+        return new FaultyDisk(Path.of(""));
     }
 
     @Bean

@@ -36,6 +36,40 @@ public final class ShopReport {
         return table.toString();
     }
 
+    /** Returns a table of two runs with the same faults. */
+    public static String sideBySide(String release, List<Outcome> control, List<Outcome> current) {
+        StringBuilder table = new StringBuilder("""
+                Each cell has release %s first, and then the current version
+
+                | fault | locks lost | names lost | runs lost | tasks lost | items lost | items done twice |
+                |---|---|---|---|---|---|---|
+                """.formatted(release));
+        for (int i = 0; i < current.size(); i++) {
+            List<Long> before = figures(control.get(i));
+            List<Long> after = figures(current.get(i));
+            table.append("| ").append(current.get(i).incident());
+            for (int column = 0; column < after.size(); column++) {
+                table.append(" | %d / %d".formatted(before.get(column), after.get(column)));
+            }
+            table.append(" |\n");
+        }
+        return table.toString();
+    }
+
+    private static List<Long> figures(Outcome outcome) {
+        List<Damage> damage = ShopJob.ALL.stream()
+                .filter(job -> job.guard() != Guard.SHEDLOCK)
+                .map(outcome.damage()::get)
+                .toList();
+        Stream<Long> losses = Stream.of(Activity.values())
+                .map(activity -> outcome.losses().stream()
+                        .filter(loss -> loss.activity() == activity)
+                        .count());
+        long lost = damage.stream().mapToLong(Damage::lost).sum();
+        long twice = damage.stream().mapToLong(Damage::duplicated).sum();
+        return Stream.concat(losses, Stream.of(lost, twice)).toList();
+    }
+
     private static String row(String fault, Work work, List<Outcome> all) {
         return "| %s | %d | %s | %d | %s | %d |\n"
                 .formatted(

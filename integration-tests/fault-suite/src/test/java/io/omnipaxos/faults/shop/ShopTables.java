@@ -78,6 +78,14 @@ public final class ShopTables {
         return Optional.ofNullable(first).map(Instant::ofEpochMilli);
     }
 
+    /** Returns when the last item of a job was written. */
+    public Instant lastWrite(ShopJob job) {
+        return Instant.ofEpochMilli(jdbc.queryForObject(
+                "SELECT MAX(written) FROM shop_item JOIN shop_effect ON item = id WHERE job = ?",
+                Long.class,
+                job.toString()));
+    }
+
     public boolean allTenantsExportedAfter(Instant time) {
         return jdbc.queryForList(
                         "SELECT DISTINCT tenant FROM shop_export WHERE due > ?", String.class, time.toEpochMilli())
