@@ -109,6 +109,15 @@ public final class LeaderClaims implements AutoCloseable {
         return Duration.ofNanos(next - last);
     }
 
+    /** Returns the {@link System#nanoTime()} of the first response with a higher token. */
+    public long firstResponseAfter(long token) {
+        return claims.stream()
+                .filter(claim -> claim.leading().token() > token)
+                .mapToLong(Claim::answeredAt)
+                .min()
+                .orElseThrow();
+    }
+
     public void assertNeverTwo() {
         await("a claim").atMost(Duration.ofMinutes(2)).until(() -> !claims.isEmpty());
         List<Claim> all = List.copyOf(claims);

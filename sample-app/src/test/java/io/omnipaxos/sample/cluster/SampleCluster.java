@@ -3,6 +3,7 @@ package io.omnipaxos.sample.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.Relay;
 import io.omnipaxos.sample.cluster.SampleNode.Leading;
 import io.omnipaxos.sample.cluster.SampleNode.Settled;
 import io.omnipaxos.sample.demo.FreePorts;
@@ -12,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -32,7 +35,11 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
     private final int size;
     private final List<SampleProcess> processes = new ArrayList<>();
     private final List<SampleNode> nodes = new ArrayList<>();
+    private final Map<Link, Relay> relays = new HashMap<>();
+    private boolean usesRelays;
     private Path directory;
+
+    private record Link(long from, long to) {}
 
     /** Starts nothing: each test says which nodes run, and how. */
     public SampleCluster(int size) {
@@ -53,6 +60,8 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
         context.getExecutionException()
                 .ifPresent(failure -> processes.forEach(process -> printTail(process, System.err)));
         processes.forEach(SampleProcess::close);
+        relays.values().forEach(Relay::close);
+        relays.clear();
         processes.clear();
         nodes.clear();
     }
@@ -75,6 +84,19 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
         return process;
     }
 
+    /** Puts a relay on each link between the nodes that are created afterwards. */
+    public void useRelays() {
+        usesRelays = true;
+    }
+
+    /** Returns the relays of all links between the other nodes. */
+    public List<Relay> linksWithout(SampleNode node) {
+        return relays.keySet().stream()
+                .filter(link -> link.from() != node.pid() && link.to() != node.pid())
+                .map(relays::get)
+                .toList();
+    }
+
     /** Makes and starts all nodes with these arguments besides. */
     public void start(String... arguments) {
         start(UnpackedSample.command(), arguments);
@@ -92,13 +114,19 @@ public final class SampleCluster implements BeforeEachCallback, AfterEachCallbac
 
     /** Creates all nodes without starting them. */
     public void create(List<String> application, String... arguments) {
-        List<Integer> ports = FreePorts.find(size);
+        List<Integer> ports = FreePorts.find(usesRelays ? size * size : size);
         for (long pid = 1; pid <= size; pid++) {
             List<String> all = new ArrayList<>(List.of(arguments));
             all.add("--omnipaxos.pid=" + pid);
             all.add("--omnipaxos.storage.directory=" + directory.resolve("node-" + pid));
             for (int peer = 1; peer <= size; peer++) {
-                all.add("--omnipaxos.peers." + peer + "=http://127.0.0.1:" + ports.get(peer - 1));
+                int target = ports.get(peer - 1);
+                if (usesRelays && peer != pid) {
+                    Relay relay = new Relay(ports.get(size + relays.size()), target);
+                    relays.put(new Link(pid, peer), relay);
+                    target = relay.port();
+                }
+                all.add("--omnipaxos.peers." + peer + "=http://127.0.0.1:" + target);
             }
             int port = ports.get(Math.toIntExact(pid - 1));
             SampleProcess process = new SampleProcess(port, directory.resolve("node-" + pid + ".log"), all);
