@@ -97,6 +97,7 @@ public final class Cluster implements BeforeAllCallback, AfterAllCallback {
                 .web(web ? WebApplicationType.SERVLET : WebApplicationType.NONE)
                 .registerShutdownHook(false)
                 .properties(
+                        "programs.node=" + number,
                         "server.address=127.0.0.1",
                         "server.port=" + port,
                         "spring.datasource.url=" + url,

@@ -20,4 +20,9 @@ class CurrentBuildTests {
     Stream<DynamicTest> onMariaDb() throws IOException {
         return ProgramRun.onMariaDb(Library.current()).run(Library.RELEASES);
     }
+
+    @TestFactory
+    Stream<DynamicTest> withProcesses() throws IOException {
+        return ProgramRun.withProcesses(Library.current()).run(Library.RELEASES);
+    }
 }

@@ -10,7 +10,15 @@ import java.util.stream.Stream;
 /** A version of the library, with the newest feature level that it has in each mode. */
 record Library(String version, List<Path> jars, int embeddedLevel, int databaseLevel) {
 
-    static final List<Library> RELEASES = List.of(released("0.4.0", 3, 3), released("0.5.0", 3, 4));
+    static final List<Library> RELEASES =
+            List.of(released("0.4.0", 3, 3), released("0.5.0", 3, 4), released("0.6.0", 3, 4));
+
+    static Library of(String version) {
+        return RELEASES.stream()
+                .filter(release -> release.version.equals(version))
+                .findAny()
+                .orElseThrow();
+    }
 
     static Library current() {
         List<Path> jars = testClassPath().filter(Library::isLibrary).toList();

@@ -30,4 +30,9 @@ class OwnReleaseTests {
     Stream<DynamicTest> onMariaDb() throws IOException {
         return ProgramRun.onMariaDb(release).run(List.of(release));
     }
+
+    @TestFactory
+    Stream<DynamicTest> withProcesses() throws IOException {
+        return ProgramRun.withProcesses(release).run(List.of(release));
+    }
 }

@@ -29,20 +29,27 @@ final class ProgramRun {
     private final Library library;
     private final DatabaseServer database;
     private final Path directory;
+    private final boolean withProcesses;
 
-    private ProgramRun(Library library, String product, DatabaseServer database) {
+    private ProgramRun(Library library, String kind, DatabaseServer database, boolean withProcesses) {
         this.library = library;
         this.database = database;
         this.directory =
-                Path.of("target", "runs", library.version() + "-" + product).toAbsolutePath();
+                Path.of("target", "runs", library.version() + "-" + kind).toAbsolutePath();
+        this.withProcesses = withProcesses;
     }
 
     static ProgramRun onPostgres(Library library) {
-        return new ProgramRun(library, "postgres", new PostgresServer("max_connections=400", "fsync=off"));
+        return new ProgramRun(library, "postgres", new PostgresServer("max_connections=400", "fsync=off"), false);
     }
 
     static ProgramRun onMariaDb(Library library) {
-        return new ProgramRun(library, "mariadb", new MariaDbServer("--max-connections=400"));
+        return new ProgramRun(library, "mariadb", new MariaDbServer("--max-connections=400"), false);
+    }
+
+    /** Runs the programs that start processes with the default timings, which the load of the other programs would disturb. */
+    static ProgramRun withProcesses(Library library) {
+        return new ProgramRun(library, "processes", new PostgresServer("fsync=off"), true);
     }
 
     /** Runs the programs of the releases, and returns a test for each result. */
@@ -53,7 +60,11 @@ final class ProgramRun {
         List<String> names = programs.stream()
                 .flatMap(compiled -> compiled.classNames().stream())
                 .filter(name -> name.contains(System.getProperty("programs", "")))
+                .filter(name -> name.endsWith("ProcessProgram") == withProcesses)
                 .toList();
+        if (names.isEmpty()) {
+            return Stream.empty();
+        }
         FileSystemUtils.deleteRecursively(directory);
         Files.createDirectories(directory);
 
