@@ -1,86 +1,141 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.reflection.NonPublicMember;
+import io.omnipaxos.internal.reflection.StandIns;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.sql.CallableStatement;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.NativeDetector;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
-import org.springframework.util.ClassUtils;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 
 /**
- * Observes how the application uses the connection of one transaction. The first hook puts a proxy into Spring's connection holder, so
- * the statements of a JPA provider are not seen. Confined to the transaction's thread.
+ * Observes how the application uses the connection of one transaction, through a proxy with the types of the original. HikariCP's class
+ * is final, so that proxy goes between it and the driver. Otherwise it goes into Spring's connection holder, which a JPA provider
+ * bypasses. Confined to the transaction's thread, except for the proxies.
  */
 final class ConnectionHooks {
 
-    private static final int MYSQL_DEADLOCK = 1213;
-
     private static final Set<String> BEFORE_STATEMENTS = Set.of(
-            "createStatement", "prepareStatement", "prepareCall", "setSavepoint", "unwrap", "getTargetConnection");
+            "createStatement",
+            "prepareStatement",
+            "prepareCall",
+            "setSavepoint",
+            "unwrap",
+            "getTargetConnection",
+            // HikariCP unwraps to the proxy itself, so these of PostgreSQL's driver can come first.
+            "getCopyAPI",
+            "getLargeObjectAPI",
+            "getQueryExecutor");
+
+    /** The types through which a statement can fail. */
+    private static final List<Class<?>> OBSERVED = List.of(
+            Connection.class, CallableStatement.class, PreparedStatement.class, Statement.class, ResultSet.class);
 
     private final ConnectionHolder holder;
+    private final boolean isHolderOnlySource;
+    private final Thread owner = Thread.currentThread();
     private final Queue<Action> pending = new ArrayDeque<>();
-    private @Nullable Connection proxy;
+    private @Nullable Hook inHolder;
+    private @Nullable Hook inPool;
+    private @Nullable Connection pooled;
     private boolean isInAction;
-    private boolean watchesDeadlocks;
-    private boolean sawDeadlock;
     private boolean isRemoved;
+    private volatile boolean seesAllFailures;
 
     interface Action {
         void run() throws SQLException;
     }
 
-    ConnectionHooks(ConnectionHolder holder) {
+    /** @param isHolderOnlySource false if statements can bypass the holder, as those of a JPA provider do */
+    ConnectionHooks(ConnectionHolder holder, boolean isHolderOnlySource) {
         this.holder = holder;
+        this.isHolderOnlySource = isHolderOnlySource;
     }
 
     /** Runs an action just before the next statement is created, and until it succeeds. Returns false if that cannot be arranged. */
     boolean beforeNextStatement(Action action) {
-        return install() && pending.add(action);
+        return (hookInPool(holder.getConnection()) != null || hookInHolder() != null) && pending.add(action);
     }
 
-    void watchDeadlocks() {
-        watchesDeadlocks = install();
+    /** Reports each exception together with the connection, statement or result set that has thrown it. Connects a lazy proxy. */
+    void watchFailures(BiConsumer<SQLException, Object> listener) {
+        Hook hook = hookInPool(DataSourceUtils.getTargetConnection(holder.getConnection()));
+        if (hook == null && isHolderOnlySource) {
+            hook = hookInHolder();
+        }
+        if (hook != null) {
+            hook.listener = listener;
+            seesAllFailures = true;
+        }
     }
 
-    boolean sawDeadlock() {
-        return sawDeadlock;
+    /** Whether the application has had no way to execute a statement whose failure is not reported. */
+    boolean seesAllFailures() {
+        return seesAllFailures;
     }
 
     /** A proxy that the application still has remains usable. */
     void remove() {
         pending.clear();
-        if (proxy != null && !isRemoved) {
+        if (inHolder != null && !isRemoved) {
             holder.released();
+        }
+        if (inPool != null && pooled != null && NonPublicMember.HIKARI_DELEGATE.read(pooled) == inPool.proxy) {
+            NonPublicMember.HIKARI_DELEGATE.write(pooled, inPool.target);
         }
         isRemoved = true;
     }
 
-    /** An application may cast the connection of a driver or of another pool to its class, which a proxy cannot have. */
-    private boolean install() {
-        Connection target = holder.getConnection();
-        boolean isOpaque = Proxy.isProxyClass(target.getClass())
-                || target.getClass().getName().startsWith("com.zaxxer.hikari.");
-        if (proxy == null && isOpaque && NonPublicMember.HELD_CONNECTION.isIn(holder)) {
-            proxy = wrap(ConnectionProxy.class, target);
-            // The holder forgets its current connection when the last user has released it.
-            holder.requested();
-            NonPublicMember.HELD_CONNECTION.write(holder, proxy);
+    private @Nullable Hook hookInPool(Connection connection) {
+        if (inPool == null && NonPublicMember.HIKARI_DELEGATE.read(connection) instanceof Connection target) {
+            Hook hook = new Hook(target, Connection.class, true);
+            // An abort may have closed the connection, which HikariCP notes in the same field.
+            if (isOpen(connection)) {
+                NonPublicMember.HIKARI_DELEGATE.write(connection, hook.proxy);
+                pooled = connection;
+                inPool = hook;
+            }
         }
-        return proxy != null;
+        return inPool;
+    }
+
+    private static boolean isOpen(Connection connection) {
+        try {
+            return !connection.isClosed();
+        } catch (SQLException unusable) {
+            return false;
+        }
+    }
+
+    /** If the original is in use, Spring would close it at its release, because it does not equal the holder's connection. */
+    private @Nullable Hook hookInHolder() {
+        if (inHolder == null && !holder.isOpen() && NonPublicMember.HELD_CONNECTION.isIn(holder)) {
+            Connection target = holder.getConnection();
+            boolean isDynamic = Proxy.isProxyClass(target.getClass());
+            Hook hook = new Hook(target, isDynamic ? ConnectionProxy.class : Connection.class, false);
+            if (hook.proxy != null) {
+                // The holder forgets its current connection when the last user has released it.
+                holder.requested();
+                NonPublicMember.HELD_CONNECTION.write(holder, hook.proxy);
+                inHolder = hook;
+            }
+        }
+        return inHolder;
     }
 
     private void runPending() throws SQLException {
@@ -95,53 +150,90 @@ final class ConnectionHooks {
         }
     }
 
-    private <T> T wrap(Class<T> type, Object target) {
-        ClassLoader loader = ConnectionProxy.class.getClassLoader();
-        Set<Class<?>> types = new LinkedHashSet<>(Set.of(type));
-        if (Proxy.isProxyClass(target.getClass()) && !NativeDetector.inNativeImage()) {
-            types.addAll(ClassUtils.getAllInterfacesForClassAsSet(target.getClass(), loader));
-            types.removeIf(each -> !Modifier.isPublic(each.getModifiers()));
-        }
-        return type.cast(Proxy.newProxyInstance(loader, ClassUtils.toClassArray(types), new Observer(target)));
-    }
+    /** Handles the calls of a connection's proxy, and of the proxies for what it returns. */
+    private final class Hook {
 
-    /** Stands in for the connection, or for one of its statements. */
-    private final class Observer implements InvocationHandler {
+        private final Connection target;
+        private final boolean isInPool;
+        private final @Nullable Object proxy;
+        private volatile @Nullable BiConsumer<SQLException, Object> listener;
 
-        private final Object target;
-
-        Observer(Object target) {
+        Hook(Connection target, Class<?> type, boolean isInPool) {
             this.target = target;
+            this.isInPool = isInPool;
+            this.proxy = wrap(target, type);
         }
 
-        @Override
-        public @Nullable Object invoke(Object self, Method method, Object @Nullable [] arguments) throws Throwable {
-            if (!isInAction && BEFORE_STATEMENTS.contains(method.getName())) {
-                runPending();
-            }
-            return switch (method.getName()) {
-                case "getTargetConnection" ->
-                    target instanceof ConnectionProxy lazy ? lazy.getTargetConnection() : target;
-                // Spring closes a released connection that does not equal the holder's, even in its transaction.
-                case "equals" -> Objects.requireNonNull(arguments)[0] == self || arguments[0] == target;
-                case "close" ->
-                    self == proxy && NonPublicMember.HELD_CONNECTION.read(holder) != self
-                            ? null
-                            : delegate(method, arguments);
-                default -> delegate(method, arguments);
+        /** The pool's own wrappers hide a proxy, so there one of any class will do. */
+        private @Nullable Object wrap(Object callee, Class<?> type) {
+            Object standIn = StandIns.of(callee, type, handlerOf(callee));
+            return standIn == null && isInPool ? StandIns.ofInterfaces(callee, type, handlerOf(callee)) : standIn;
+        }
+
+        private InvocationHandler handlerOf(Object callee) {
+            return (self, method, arguments) -> {
+                // The thread of an abort also passes the proxy in the pool.
+                boolean isApplication = !isInPool || Thread.currentThread() == owner;
+                if (isApplication && !isInAction && BEFORE_STATEMENTS.contains(method.getName())) {
+                    runPending();
+                }
+                return switch (method.getName()) {
+                    case "getTargetConnection" -> {
+                        if (listener != null) {
+                            seesAllFailures = false;
+                        }
+                        yield callee instanceof ConnectionProxy lazy ? lazy.getTargetConnection() : callee;
+                    }
+                    case "equals" -> Objects.requireNonNull(arguments)[0] == self;
+                    // Spring closes a released connection that does not equal the holder's, even in its transaction.
+                    case "close" ->
+                        self == proxy && !isInPool && NonPublicMember.HELD_CONNECTION.read(holder) != self
+                                ? null
+                                : delegate(self, callee, method, arguments);
+                    default -> delegate(self, callee, method, arguments);
+                };
             };
         }
 
-        private @Nullable Object delegate(Method method, Object @Nullable [] arguments) throws Throwable {
+        private @Nullable Object delegate(Object self, Object callee, Method method, Object @Nullable [] arguments)
+                throws Throwable {
+            BiConsumer<SQLException, Object> failures = listener;
+            Object result;
             try {
-                Object result = method.invoke(target, arguments);
-                Class<?> type = method.getReturnType();
-                return watchesDeadlocks && Statement.class.isAssignableFrom(type) ? wrap(type, result) : result;
+                result = method.invoke(callee, arguments);
             } catch (InvocationTargetException thrown) {
-                sawDeadlock |=
-                        thrown.getCause() instanceof SQLException failure && failure.getErrorCode() == MYSQL_DEADLOCK;
+                if (failures != null && thrown.getCause() instanceof SQLException failure) {
+                    failures.accept(failure, callee);
+                }
                 throw thrown.getTargetException();
             }
+            Class<?> type = failures == null ? null : observedType(callee, result);
+            if (type == null || result == null) {
+                return result;
+            }
+            Object standIn = result == callee ? self : result == target ? proxy : wrap(result, type);
+            Class<?> expected = method.getName().equals("unwrap")
+                    ? (Class<?>) Objects.requireNonNull(arguments)[0]
+                    : method.getReturnType();
+            if (expected.isInstance(standIn)) {
+                return standIn;
+            }
+            seesAllFailures = false;
+            return result;
         }
+    }
+
+    /** Without a fetch size, the drivers have read all rows when they return a result set. */
+    private static @Nullable Class<?> observedType(Object source, @Nullable Object result) throws SQLException {
+        if (!(result instanceof AutoCloseable)
+                || (result instanceof ResultSet
+                        && source instanceof Statement statement
+                        && statement.getFetchSize() == 0)) {
+            return null;
+        }
+        return OBSERVED.stream()
+                .filter(type -> type.isInstance(result))
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -63,6 +63,7 @@ final class FencedDatabase {
     private final SideConnections sideConnections = new SideConnections();
     private final AtomicLong lockRaises = new AtomicLong();
     private volatile @Nullable Boolean verifiesSlots;
+    private volatile boolean needsTags;
 
     /** The database is not one whose transactions can be fenced. */
     static final class UnsupportedException extends SQLException {
@@ -120,15 +121,19 @@ final class FencedDatabase {
         return routesLate;
     }
 
+    /** Whether an abort can end a running statement only by a tag. Known after a raise, so without a transaction's connection. */
+    boolean needsTags() {
+        return needsTags;
+    }
+
     SessionTags newTags() {
         return new SessionTags(tagsSessions);
     }
 
     /** Returns the entry through which the transaction on a connection is aborted. */
     OpenTransactions.Entry abortable(Connection connection, SessionTags tags, FencingSettings settings) {
-        // An abort would make the proxy take a connection that is never returned. Only its text shows whether it has
-        // one.
-        BooleanSupplier isConnected = () -> !isLazy || !connection.toString().contains("Lazy Connection proxy");
+        // An abort would make the proxy take a connection that is never returned.
+        BooleanSupplier isConnected = () -> !isLazy || hasTarget(connection);
         return openTransactions.entry(isConnected, () -> {
             String tag = tags.anyName();
             // On this thread, a router does not select the server or user of the transaction.
@@ -138,6 +143,11 @@ final class FencedDatabase {
                 endSession(tag, connector, settings);
             }
         });
+    }
+
+    /** Only the text of a lazy proxy shows whether it has taken a connection. */
+    static boolean hasTarget(Connection lazy) {
+        return !lazy.toString().contains("Lazy Connection proxy");
     }
 
     private void endSession(String tag, @Nullable Supplier<Connection> connector, FencingSettings settings) {
@@ -220,6 +230,9 @@ final class FencedDatabase {
     }
 
     private Fence raise(Grant grant, JdbcRows table) throws SQLException {
+        if (table.dialect() == SqlDialect.MYSQL) {
+            needsTags = true;
+        }
         if (grant.blocksSuccessor) {
             sessionNames.prepare(table);
         }

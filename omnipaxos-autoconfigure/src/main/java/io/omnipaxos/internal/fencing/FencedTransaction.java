@@ -120,16 +120,24 @@ final class FencedTransaction {
                         instanceof ConnectionHolder bound) {
             holder = bound;
             allowAbort(fences.stream().map(Fence::grant).toList(), false);
-            tagUnlessLazy(false);
+            identifySessionInTime(false);
         }
     }
 
     /** A lazy proxy would take its connection from the pool earlier than the application needs it. */
-    private void tagUnlessLazy(boolean isJoined) {
-        if (fences.isEmpty() || (own == null && (database().isLazy() || connection() instanceof ConnectionProxy))) {
+    private void identifySessionInTime(boolean isJoined) {
+        if (fences.isEmpty()) {
             return;
         }
-        if (database().routesLate()) {
+        boolean isLazy = database().isLazy() || connection() instanceof ConnectionProxy;
+        if (isLazy && own == null && !database().needsTags()) {
+            return;
+        }
+        // A join has connected the proxy. No hook sees the first statement of a JPA provider, so a run does not wait
+        // for it.
+        boolean isRun = fences.stream().anyMatch(fence -> fence.grant().run != null);
+        boolean canWait = isLazy && own == null && !(isRun && manager.defersWrites());
+        if (!isJoined && (database().routesLate() || canWait)) {
             hooks().beforeNextStatement(() -> {
                 // Otherwise each of our statements would wait for an exhausted pool.
                 connection().getMetaData();
@@ -237,7 +245,7 @@ final class FencedTransaction {
         add(grant, connection);
         grant.joined.add(this);
         allowAbort(verifies(grant) ? List.of(grant) : List.of(), true);
-        tagUnlessLazy(true);
+        identifySessionInTime(true);
     }
 
     private void add(Grant grant, @Nullable Connection busy) {
@@ -328,14 +336,14 @@ final class FencedTransaction {
     }
 
     void beforeRollback() {
-        removeHooks();
         forbidAbort();
+        removeHooks();
         isEnding = true;
     }
 
     void beforeCommit() {
-        removeHooks();
         forbidAbort();
+        removeHooks();
         if (fences.isEmpty() || execution.isRollbackOnly()) {
             isEnding = true;
             return;
@@ -532,7 +540,7 @@ final class FencedTransaction {
 
     private ConnectionHooks hooks() {
         if (hooks == null) {
-            hooks = new ConnectionHooks(holder());
+            hooks = new ConnectionHooks(holder(), !manager.defersWrites());
         }
         return hooks;
     }

@@ -1,75 +1,136 @@
 package io.omnipaxos.internal.fencing;
 
+import java.sql.BatchUpdateException;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.HashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Set;
+import org.springframework.dao.ConcurrencyFailureException;
 
 /**
  * Detects that MariaDB or MySQL has rolled a transaction back and continued in another one. It uses no table, because that would begin
- * the transaction before the application has set it up. A savepoint disappears in a rollback, but also in an implicit commit, and the
- * session's counters tell the two apart.
+ * the transaction before the application has set it up.
+ *
+ * <p>A savepoint disappears in a rollback, but also in a commit. The session's counters show whether either was possible, but they count
+ * a failed statement like a rollback. If both were possible, the job commits only if all its exceptions were seen, and were harmless.
  */
-record RollbackWatch(Map<String, Long> counters, ConnectionHooks hooks) {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+final class RollbackWatch {
 
     private static final int NO_SUCH_SAVEPOINT = 1305;
+    private static final int LOCK_WAIT_TIMEOUT = 1205;
+
+    /** These end a transaction too, without the SQL state of a deadlock: a changed snapshot, a failed commit and a full lock table. */
+    private static final Set<Integer> OTHER_ROLLBACKS = Set.of(1020, 1180, 1206);
+
     private static final String COMMITS =
             "Com_(alter|analyze|begin|check$|commit|create|drop|flush|grant|lock|optimize|rename|repair|revoke|truncate).*";
-    private static final String COUNTERS = "SHOW SESSION STATUS WHERE Variable_name REGEXP '^(" + COMMITS
-            + "|Com_rollback|Com_show_status|Handler_rollback|Innodb_deadlocks)$'";
 
-    static RollbackWatch begin(JdbcRows rows, ConnectionHooks hooks) throws SQLException {
-        rows.update("SAVEPOINT omnipaxos_run");
-        Map<String, Long> counters = new HashMap<>();
-        rows.query(COUNTERS, row -> counters.merge(row.getString(1), -row.getLong(2), Long::sum));
-        if (!counters.containsKey("Com_create_temporary_table")) {
-            // MySQL counts a temporary table like one whose DDL commits.
-            hooks.watchDeadlocks();
-        }
-        return new RollbackWatch(counters, hooks);
+    /** Their handlers can catch a deadlock on the server. */
+    private static final String PROGRAMS = "Com_(call_procedure|compound_sql)";
+
+    private static final String COUNTERS = "SHOW SESSION STATUS WHERE Variable_name REGEXP '^(" + COMMITS + "|"
+            + PROGRAMS + "|Com_rollback|Com_set_option|Com_show_status|Handler_rollback|Innodb_deadlocks)$'";
+
+    private final Map<String, Long> counters = new HashMap<>();
+    private final ConnectionHooks hooks;
+    private volatile boolean sawRollback;
+    private volatile boolean sawLockTimeout;
+    private volatile boolean sawFailedBatch;
+    private volatile boolean sawFailedMixedBatch;
+
+    private RollbackWatch(ConnectionHooks hooks) {
+        this.hooks = hooks;
     }
 
-    /** May be called once, because it turns the counters into their increases. */
+    static RollbackWatch begin(JdbcRows rows, ConnectionHooks hooks) throws SQLException {
+        RollbackWatch watch = new RollbackWatch(hooks);
+        rows.update("SAVEPOINT omnipaxos_run");
+        rows.query(COUNTERS, row -> watch.counters.merge(row.getString(1), -row.getLong(2), Long::sum));
+        hooks.watchFailures(watch::note);
+        return watch;
+    }
+
+    private void note(SQLException failure, Object source) {
+        // MySQL's driver gives a lock timeout the SQL state of a deadlock.
+        if (failure.getErrorCode() == LOCK_WAIT_TIMEOUT) {
+            sawLockTimeout = true;
+        } else if (String.valueOf(failure.getSQLState()).startsWith("40")
+                || OTHER_ROLLBACKS.contains(failure.getErrorCode())) {
+            sawRollback = true;
+        }
+        if (failure instanceof BatchUpdateException) {
+            sawFailedBatch = true;
+            if (!(source instanceof PreparedStatement)) {
+                sawFailedMixedBatch = true;
+            }
+        }
+    }
+
+    /**
+     * May be called once, because it turns the counters into their increases.
+     *
+     * @throws ConcurrencyFailureException if a rollback can be neither shown nor ruled out
+     */
     boolean wasRolledBack(JdbcRows rows, String job) throws SQLException {
         rows.query(COUNTERS, row -> counters.merge(row.getString(1), row.getLong(2), Long::sum));
         // That query counts itself, and a new session counts from zero.
         boolean isNewSession = counters.getOrDefault("Com_show_status", 1L) <= 0;
-        long rollbacks = counters.getOrDefault("Handler_rollback", 0L);
-        try {
-            if (rollbacks > 0 || isNewSession) {
-                rows.update("RELEASE SAVEPOINT omnipaxos_run");
-            }
+        if (!isNewSession && counters.getOrDefault("Handler_rollback", 1L) <= 0) {
             return false;
-        } catch (SQLException failure) {
-            if (failure.getErrorCode() != NO_SUCH_SAVEPOINT) {
-                throw failure;
-            }
+        }
+        boolean isRollback = sawRollback || !mayHaveCommitted() || timeoutMayHaveRolledBack(rows);
+        boolean isUnclear = !hooks.seesAllFailures() || sum(PROGRAMS) > 0 || mariaDbBatchMayHideDeadlock(rows);
+        // The savepoint comes last, because MariaDB's driver logs a warning if it is gone.
+        if (!(isNewSession || isRollback || isUnclear) || releaseSavepoint(rows)) {
+            return false;
         }
         if (isNewSession) {
             throw new SQLTransientConnectionException(
                     "The transaction of " + job + " cannot commit, because the driver has replaced its lost connection",
                     "08003");
         }
-        long commits = sum(COMMITS) - sum(".*temporary.*");
-        long temporary = Math.max(0, sum("Com_create_temporary_table") - sum("Com_drop_temporary_table"));
-        // A failed statement counts once, and a deadlock in InnoDB at least twice. Only MariaDB counts the latter.
-        boolean isLikely =
-                (rollbacks > 1 && counters.getOrDefault("Innodb_deadlocks", 1L) > 0) || sum("Com_rollback") > 0;
-        boolean mayBeTemporary = sum("Com_create_table") > 0 && commits == sum("Com_(create|drop)_table");
-        if (commits == 0
-                || (mayBeTemporary && hooks.sawDeadlock())
-                || (isLikely && commits == Math.min(temporary, sum("Com_drop_table")))) {
-            return true;
+        if (!isRollback) {
+            throw new ConcurrencyFailureException("The transaction of " + job
+                    + " cannot commit, because a statement may have failed, and DDL or a commit hides whether that has rolled back earlier work."
+                    + " Move such statements out of the job's transaction, or use a transaction for each item");
         }
-        LOGGER.warn(
-                "The job {} has caught an SQL exception, and DDL or a commit hides whether that rolled back its earlier work."
-                        + " Move such statements out of its transaction, and do not catch deadlocks",
-                job);
-        return false;
+        return true;
+    }
+
+    /** Returns false if the savepoint is gone. */
+    private static boolean releaseSavepoint(JdbcRows rows) throws SQLException {
+        try {
+            rows.update("RELEASE SAVEPOINT omnipaxos_run");
+            return true;
+        } catch (SQLException failure) {
+            if (failure.getErrorCode() != NO_SUCH_SAVEPOINT) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+
+    /** A switch of auto-commit counts like any other {@code SET}, so it does not excuse the job's own rollback. */
+    private boolean mayHaveCommitted() {
+        return sum(COMMITS) > sum(".*temporary.*") || (sum("Com_set_option") > 0 && sum("Com_rollback") == 0);
+    }
+
+    private boolean timeoutMayHaveRolledBack(JdbcRows rows) throws SQLException {
+        return (sawLockTimeout || sawFailedBatch)
+                && rows.query("SELECT @@innodb_rollback_on_timeout", row -> row.getBoolean(1))
+                        .get(0);
+    }
+
+    /**
+     * MariaDB's driver continues a batch after a deadlock and reports only the first failure, whereas MySQL's stops and reports it.
+     * MariaDB counts the deadlocks on rows, for the whole server. One on a table can follow a failure only if the statements differ.
+     */
+    private boolean mariaDbBatchMayHideDeadlock(JdbcRows rows) throws SQLException {
+        return sawFailedBatch
+                && !rows.connection().getMetaData().getDriverName().startsWith("MySQL")
+                && (sawFailedMixedBatch || counters.getOrDefault("Innodb_deadlocks", 1L) > 0);
     }
 
     private long sum(String names) {

@@ -5,6 +5,7 @@ import io.omnipaxos.spring.StartupFault;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,6 +53,9 @@ public enum NonPublicMember {
 
     /** The threshold of the leak detection applies to a whole pool. */
     HIKARI_CANCEL_LEAK_TASK("cancelLeakTask()", "com.zaxxer.hikari.pool.ProxyConnection"),
+
+    /** The driver's connection. The class around it is final, and applications cast to it. */
+    HIKARI_DELEGATE("delegate", "com.zaxxer.hikari.pool.ProxyConnection"),
 
     MARIADB_CLIENT("currentClient", "org.mariadb.jdbc.client.impl.MultiPrimaryClient"),
 
@@ -121,6 +125,17 @@ public enum NonPublicMember {
             ReflectionUtils.makeAccessible(method);
         }
         return method;
+    }
+
+    /** Copies the instance fields of a class and its superclasses. */
+    static void copyFields(Class<?> type, Object source, Object target) {
+        ReflectionUtils.doWithFields(
+                type,
+                field -> {
+                    ReflectionUtils.makeAccessible(field);
+                    field.set(target, field.get(source));
+                },
+                field -> !Modifier.isStatic(field.getModifiers()));
     }
 
     /** Registers the members of all libraries that are present. */

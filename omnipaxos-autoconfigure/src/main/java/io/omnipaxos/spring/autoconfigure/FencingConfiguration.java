@@ -133,6 +133,8 @@ class FencingConfiguration {
             hints.resources().registerPattern("io/omnipaxos/spring/jdbc/*.sql");
             for (String type : List.of(
                     "org.springframework.jdbc.datasource.ConnectionProxy",
+                    "java.sql.Connection",
+                    "java.sql.ResultSet",
                     "java.sql.Statement",
                     "java.sql.PreparedStatement",
                     "java.sql.CallableStatement")) {

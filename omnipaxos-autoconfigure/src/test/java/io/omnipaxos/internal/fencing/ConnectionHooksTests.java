@@ -38,7 +38,7 @@ class ConnectionHooksTests {
         transaction = manager.getTransaction(TransactionDefinition.withDefaults());
         ConnectionHolder holder = (ConnectionHolder) TransactionSynchronizationManager.getResource(pool);
         original = holder.getConnection();
-        hooks = new ConnectionHooks(holder);
+        hooks = new ConnectionHooks(holder, true);
     }
 
     @AfterEach
@@ -77,7 +77,7 @@ class ConnectionHooksTests {
 
     @Test
     void surplusReleasesDoNotCloseTheConnection() throws SQLException {
-        hooks.watchDeadlocks();
+        hooks.watchFailures((failure, source) -> {});
         Connection observed = DataSourceUtils.getConnection(pool);
 
         DataSourceUtils.releaseConnection(original, pool);
@@ -90,16 +90,37 @@ class ConnectionHooksTests {
 
     @Test
     void proxyHasTheInterfacesOfThePool() {
-        hooks.watchDeadlocks();
+        hooks.watchFailures((failure, source) -> {});
 
         assertThat(DataSourceUtils.getConnection(pool)).isNotSameAs(original).isInstanceOf(PooledConnection.class);
     }
 
     @Test
-    void connectionOfADriverIsNotWrapped() throws SQLException {
-        Connection physical = ((PooledConnection) original).getConnection();
+    void equalityIsSymmetric() {
+        hooks.watchFailures((failure, source) -> {});
+        Connection observed = DataSourceUtils.getConnection(pool);
 
-        assertThat(new ConnectionHooks(new ConnectionHolder(physical)).beforeNextStatement(calls::incrementAndGet))
-                .isFalse();
+        assertThat(observed.equals(original)).isEqualTo(original.equals(observed));
+        assertThat(observed.equals(DataSourceUtils.getConnection(pool))).isTrue();
+    }
+
+    @Test
+    void connectionThatIsInUseIsNotReplaced() {
+        DataSourceUtils.getConnection(pool);
+
+        hooks.watchFailures((failure, source) -> {});
+
+        assertThat(DataSourceUtils.getConnection(pool)).isSameAs(original);
+        assertThat(hooks.seesAllFailures()).isFalse();
+    }
+
+    @Test
+    void failuresOfTheTargetConnectionAreNotSeen() {
+        hooks.watchFailures((failure, source) -> {});
+        assertThat(hooks.seesAllFailures()).isTrue();
+
+        DataSourceUtils.getTargetConnection(DataSourceUtils.getConnection(pool));
+
+        assertThat(hooks.seesAllFailures()).isFalse();
     }
 }

@@ -3,6 +3,8 @@ package io.omnipaxos.internal.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.spring.FakeLeadership;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,6 +39,18 @@ class LazyConnectionTests {
 
         assertThat(outside.queryForList("select id from a.invoice")).hasSize(1);
         outside.execute("shutdown");
+    }
+
+    @Test
+    void textOfALazyProxyShowsWhetherItHasATarget() throws SQLException {
+        DataSource lazy = new LazyConnectionDataSourceProxy(new DriverManagerDataSource("jdbc:h2:mem:"));
+        try (Connection connection = lazy.getConnection()) {
+            assertThat(FencedDatabase.hasTarget(connection)).isFalse();
+
+            connection.getMetaData();
+
+            assertThat(FencedDatabase.hasTarget(connection)).isTrue();
+        }
     }
 
     private DataSource routing() {

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.mysql.cj.jdbc.ConnectionImpl;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariProxyConnection;
+import com.zaxxer.hikari.pool.HikariProxyStatement;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LockLostException;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,26 +22,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.apache.commons.dbcp2.BasicDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
 
 @Tag("long")
 @Tag("gate")
@@ -72,6 +77,8 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
                 "do 0",
                 "commit",
                 "set @a = 1; set @b = 2",
+                "set autocommit = 1; set autocommit = 0",
+                "optimize table counter",
                 "create temporary table gone (id int); drop table gone",
                 "drop table if exists absent",
                 "analyze table counter",
@@ -150,12 +157,171 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         assertThat(amount()).isOne();
     }
 
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void deadlockThatACommitHidesIsLogged(CapturedOutput output) throws SQLException {
-        catchDeadlock("drop table if exists absent", "do 0");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "truncate item",
+                "analyze table item",
+                "commit",
+                "drop table if exists absent",
+                "set autocommit = 1; set autocommit = 0"
+            })
+    void commitDoesNotHideADeadlock(String commit) {
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> catchDeadlock("do 0", commit))
+                .withMessageContaining("its first part");
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> catchDeadlock(commit, "do 0"))
+                .withMessageContaining("its first part");
 
-        assertThat(output).contains("The job bill has caught");
+        assertThat(amount()).isZero();
+    }
+
+    @Test
+    void deadlockThatAProcedureHandlesIsNotHidden() {
+        outside.execute(
+                "create procedure purge_items() begin declare continue handler for 1213 do 0; delete from item; end");
+
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> loseDeadlockAndCommit(() -> jdbc.execute("call purge_items()")))
+                .withMessageContaining("hides whether");
+    }
+
+    @Test
+    void deadlockAfterAnotherFailureOfABatchIsNotHidden() {
+        String overflows = "delete from item where id = ? * 9223372036854775807";
+        List<Object[]> factors = List.of(new Object[] {2}, new Object[] {0});
+
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> loseDeadlockAndCommit(() -> assertFails(() -> jdbc.batchUpdate(overflows, factors))));
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> loseDeadlockAndCommit(() ->
+                        assertFails(() -> jdbc.batchUpdate("insert into counter values (1, 0)", "delete from item"))));
+    }
+
+    @Test
+    void deadlockOnTheDriversConnectionIsNotHidden() {
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() ->
+                        loseDeadlockAndCommit(() -> assertFails(() -> jdbc.execute((Statement statement) -> statement
+                                .unwrap(Statement.class)
+                                .getConnection()
+                                .createStatement()
+                                .execute("delete from item")))))
+                .withMessageContaining("its first part");
+    }
+
+    @Test
+    void deadlockWithinAStreamedResultIsNotHidden() {
+        JdbcTemplate streaming = new JdbcTemplate(pool);
+        streaming.setFetchSize(url().startsWith("jdbc:mysql") ? Integer.MIN_VALUE : 1);
+        String rows = "select repeat('x', 100000) union all (select id from item for update)";
+
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> loseDeadlockAndCommit(() -> assertFails(() -> streaming.queryForList(rows))))
+                .withMessageContaining("its first part");
+    }
+
+    @Test
+    void failedBatchAndLockTimeoutAreNotTakenForARollback() throws SQLException {
+        outside.execute("create table if not exists item (id int primary key)");
+        try (Connection other = SERVER.connect()) {
+            other.setAutoCommit(false);
+            other.createStatement().execute("insert into item values (1)");
+
+            job("bill", new AtomicBoolean(), () -> {
+                increment();
+                assertFails(() -> jdbc.batchUpdate(
+                        "insert into counter values (?, 0)", List.of(new Object[] {1}, new Object[] {1})));
+                assertFails(() -> jdbc.execute("select * from item for update nowait"));
+                jdbc.execute("commit");
+            });
+        }
+
+        assertThat(amount()).isOne();
+    }
+
+    @Test
+    void jobCanCastItsConnectionToTheClassesOfThePoolAndTheDriver() {
+        Class<?> driver = url().startsWith("jdbc:mysql") ? ConnectionImpl.class : org.mariadb.jdbc.Connection.class;
+
+        job(
+                "bill",
+                new AtomicBoolean(),
+                () -> jdbc.execute((Statement statement) -> {
+                    assertThat(statement).isInstanceOf(HikariProxyStatement.class);
+                    assertThat(DataSourceUtils.getConnection(pool)).isInstanceOf(HikariProxyConnection.class);
+                    return assertThat(statement.getConnection().unwrap(Connection.class))
+                            .isInstanceOf(driver);
+                }));
+    }
+
+    @Test
+    void otherPoolsTellAFailedStatementFromADeadlock() throws SQLException {
+        var tomcat = new org.apache.tomcat.jdbc.pool.DataSource();
+        tomcat.setUrl(url());
+        tomcat.setDriverClassName(DriverManager.getDriver(url()).getClass().getName());
+        try (BasicDataSource dbcp = new BasicDataSource()) {
+            dbcp.setUrl(url());
+            for (DataSource source : List.of(tomcat, dbcp, new LazyConnectionDataSourceProxy(dbcp))) {
+                JdbcTemplate own = new JdbcTemplate(source);
+                withJobs(source, job -> {
+                    job.accept(() -> {
+                        assertFails(() -> own.update("insert into counter values (?, 0)", 1));
+                        own.execute("commit");
+                    });
+                    outside.update("delete from omnipaxos_fence");
+                    assertThatExceptionOfType(ConcurrencyFailureException.class)
+                            .isThrownBy(() -> catchDeadlock(own, "do 0", "commit", job))
+                            .withMessageContaining("its first part");
+                });
+            }
+        } finally {
+            tomcat.close(true);
+        }
+    }
+
+    @Test
+    void failureThatWasNotObservedCountsAsARollback() {
+        DataSource lazy = new LazyConnectionDataSourceProxy(new DriverManagerDataSource(url()));
+
+        withJobs(
+                lazy,
+                job -> assertThatExceptionOfType(ConcurrencyFailureException.class)
+                        .isThrownBy(() -> job.accept(() -> {
+                            Connection target =
+                                    DataSourceUtils.getTargetConnection(DataSourceUtils.getConnection(lazy));
+                            JdbcTemplate direct = new JdbcTemplate(new SingleConnectionDataSource(target, true));
+                            assertFails(() -> direct.update("insert into counter values (1, 0)"));
+                            direct.execute("commit");
+                        }))
+                        .withMessageContaining("hides whether"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostLockEndsItsStatementBehindALazyProxy(boolean isJoined) {
+        DataSource lazy = new LazyConnectionDataSourceProxy(pool);
+
+        Applications.on(lazy, leadership)
+                .withBean(FakeLocks.class)
+                .withBean(Work.class)
+                .run(other -> {
+                    Runnable locked = () -> other.getBean(Work.class).exclusive("order", () -> {
+                        assertThat(pool.getHikariPoolMXBean().getActiveConnections())
+                                .isEqualTo(isJoined ? 1 : 0);
+                        new JdbcTemplate(lazy).execute(slowQuery());
+                    });
+                    TransactionTemplate caller = new TransactionTemplate(other.getBean(JdbcTransactionManager.class));
+                    caller.setIsolationLevel(Connection.TRANSACTION_READ_COMMITTED);
+                    CompletableFuture<Void> call =
+                            elsewhere(isJoined ? () -> caller.executeWithoutResult(status -> locked.run()) : locked);
+                    awaitSlowSessions(1);
+
+                    other.getBean(FakeLocks.class).releaseByForce("order");
+
+                    assertEndsOnTheServer(call, RuntimeException.class);
+                });
     }
 
     /** InnoDB does not count this deadlock, and the failed statement has not reached it. */
@@ -269,26 +435,49 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         catchDeadlock(jdbc, before, after, body -> job("bill", new AtomicBoolean(), body));
     }
 
-    /** InnoDB rolls back the transaction that has written less. */
     private void catchDeadlock(JdbcTemplate own, String before, String after, Consumer<Runnable> job)
             throws SQLException {
+        Runnable victim = () -> assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> own.update("delete from item"));
+        loseDeadlock(own, before, victim, after, job);
+    }
+
+    private void loseDeadlockAndCommit(Runnable victim) throws SQLException {
+        loseDeadlock(jdbc, "do 0", victim, "commit", body -> job("bill", new AtomicBoolean(), body));
+    }
+
+    /** The victim must lock the items. InnoDB rolls back the transaction that has written less. */
+    private void loseDeadlock(JdbcTemplate own, String before, Runnable victim, String after, Consumer<Runnable> job)
+            throws SQLException {
         outside.execute("create table if not exists item (id int primary key)");
+        outside.execute("delete from item");
         try (Connection connection = SERVER.connect()) {
             connection.setAutoCommit(false);
             JdbcTemplate other = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-            IntStream.range(0, 20).forEach(id -> other.update("insert into item values (?)", id));
             job.accept(() -> {
                 List.of(before.split(";")).forEach(own::execute);
+                IntStream.range(0, 20).forEach(id -> other.update("insert into item values (?)", id));
                 own.update("update counter set amount = amount + 1");
                 CompletableFuture<Void> winner = elsewhere(() -> other.update("update counter set amount = 5"));
-                assertThatExceptionOfType(ConcurrencyFailureException.class)
-                        .isThrownBy(() -> own.update("delete from item"));
+                victim.run();
                 winner.join();
                 other.execute("rollback");
-                own.execute(after);
+                List.of(after.split(";")).forEach(own::execute);
                 own.update("update counter set amount = amount + 1");
             });
         }
+    }
+
+    private static void assertFails(Runnable statement) {
+        assertThatExceptionOfType(DataAccessException.class).isThrownBy(statement::run);
+    }
+
+    private void withJobs(DataSource source, Consumer<Consumer<Runnable>> test) {
+        Applications.on(source, leadership)
+                .withBean(FakeLocks.class)
+                .withBean(Work.class)
+                .run(other -> test.accept(body -> job(
+                        other.getBean(Fencing.class), leadership, tokens.get(), "bill", new AtomicBoolean(), body)));
     }
 
     @Test

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariProxyConnection;
 import io.omnipaxos.fixtures.PgBouncer;
 import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LockLostException;
+import java.sql.Connection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -110,6 +115,26 @@ class PgBouncerFencingTests {
                     });
             assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
         });
+    }
+
+    @Test
+    void jobCanCastItsConnectionToTheClassesOfThePoolAndTheDriver() {
+        JdbcTemplate jdbc = new JdbcTemplate(pool);
+        run(context -> ServerTransactionContract.job(
+                context.getBean(Fencing.class),
+                context.getBean(FakeLeadership.class),
+                1,
+                "import",
+                new AtomicBoolean(),
+                () -> jdbc.execute((Connection unused) -> {
+                    var pooled = (HikariProxyConnection) DataSourceUtils.getConnection(pool);
+                    Connection driver = pooled.unwrap(Connection.class);
+                    // By name, because the compiler lacks the annotations of that class.
+                    assertThat(driver).isInstanceOf(Pools.load("org.postgresql.jdbc.PgConnection"));
+                    ReflectionTestUtils.invokeMethod(driver, "getCopyAPI");
+                    String name = ReflectionTestUtils.invokeMethod(driver, "getParameterStatus", "application_name");
+                    return assertThat(name).contains("omnipaxos:");
+                })));
     }
 
     private void run(ContextConsumer<AssertableApplicationContext> test) {

@@ -55,7 +55,7 @@ public final class ShedLockAdoption {
     /** For the way from a timer to its lock, and for clocks that differ. */
     private static final long LOCK_MARGIN_MILLIS = 2000;
 
-    private static final String KEEP_ALIVE_PROVIDER = "net.javacrumbs.shedlock.support.KeepAliveLockProvider";
+    static final String KEEP_ALIVE_PROVIDER = "net.javacrumbs.shedlock.support.KeepAliveLockProvider";
 
     private final ConfigurableListableBeanFactory beans;
     private final boolean rolloutComplete;
