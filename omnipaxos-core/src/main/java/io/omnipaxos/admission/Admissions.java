@@ -336,6 +336,15 @@ public final class Admissions {
         }
 
         @Override
+        public void excludeFromAge(long fromNanos, long toNanos) {
+            long age = Math.max(0, fromNanos - admittedNanos);
+            long longAfter = longAfterNanos;
+            if (age < longAfter) {
+                longAfterNanos = longAfter + Math.max(0, toNanos - admittedNanos - age);
+            }
+        }
+
+        @Override
         public boolean needsExtendedLease(long token, long nowNanos) {
             return dependsOnToken && fencingToken == token && nowNanos - admittedNanos >= longAfterNanos && isAwaited();
         }

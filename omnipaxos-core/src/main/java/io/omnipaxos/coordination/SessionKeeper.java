@@ -2,15 +2,14 @@ package io.omnipaxos.coordination;
 
 import io.omnipaxos.apply.Session;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.service.ExtendedLeaseAware;
+import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.service.session.SessionCommand;
 import io.omnipaxos.service.session.SessionTable;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,15 +20,10 @@ final class SessionKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
-    private static final int DEFAULT_ELECTION_TIMEOUTS = 6;
-    private static final int RENEWALS_PER_DURATION = 6;
-    private static final int TICKS_PER_DURATION = 24;
-    private static final long LONGEST_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
     private final Attachment attachment;
     private final Supplier<SessionTable> table;
     private final Listener listener;
-    private final long durationNanos;
+    private final Timings timings;
     private final Set<Long> closing = new TreeSet<>();
 
     private long attempt = 1;
@@ -68,13 +62,13 @@ final class SessionKeeper {
         this.attachment = attachment;
         this.table = table;
         this.listener = listener;
-        Duration configured = Objects.requireNonNullElse(
-                settings.sessionDuration(), attachment.node.electionTimeout().multipliedBy(DEFAULT_ELECTION_TIMEOUTS));
-        this.durationNanos = attachment.log.duration(configured).toNanos();
+        NodeOptions options = NodeOptions.of(attachment.host).withSession(settings.sessionDuration());
+        Duration configured = Duration.ofNanos(options.timings(attachment.node).session());
+        this.timings = options.withSession(attachment.log.duration(configured)).timings(attachment.node);
     }
 
     long tickNanos() {
-        return Math.min(durationNanos / TICKS_PER_DURATION, LONGEST_TICK_NANOS);
+        return timings.sessionTick();
     }
 
     @Nullable
@@ -103,7 +97,8 @@ final class SessionKeeper {
         long sent = ++attempt;
         boolean starting = attachment.log.isStarting();
         attachment.append(
-                new SessionCommand.Open(owner, sent, attachment.node.pid(), durationNanos, highestToken), failure -> {
+                new SessionCommand.Open(owner, sent, attachment.node.pid(), timings.session(), highestToken),
+                failure -> {
                     opening = false;
                     if (failure != null && sent == attempt && opened == null) {
                         if (!starting) {
@@ -147,9 +142,7 @@ final class SessionKeeper {
             Lease lease = current == null ? null : current.held();
             if (attachment.log.isLost(session)) {
                 end("the log no longer has its session");
-            } else if (lease == null
-                    || (attachment.log instanceof ExtendedLeaseAware log && log.followsExtendedLease())
-                    || attachment.host.nanos() - lease.sentAt().nanos() >= durationNanos / RENEWALS_PER_DURATION) {
+            } else if (lease == null || attachment.host.nanos() - lease.sentAt().nanos() >= timings.renewAfter()) {
                 suspendIfLapsed();
                 renew(session);
             }

@@ -35,7 +35,11 @@ final class GivenGrants {
         this.stands = stands;
         this.outageGrace = new OutageGrace(parts);
         this.restartWait = new RestartWait(
-                parts.effects(), parts.settings().lease().durationNanos(), largestGrantNanos, parts.nowNanos());
+                parts.effects(),
+                parts.settings().lease().durationNanos(),
+                parts.workload().extendedLeaseNanos(),
+                largestGrantNanos,
+                parts.nowNanos());
     }
 
     OutageGrace outageGrace() {

@@ -50,8 +50,8 @@ final class LeaderTracker {
             Ballot ballot = heartbeat.ballot();
             become(ballot, () -> "node " + ballot.pid() + " leads with token " + heartbeat.fencingToken());
             if (heartbeat.happy()) {
-                extendedUntilNanos =
-                        Math.max(extendedUntilNanos, parts.nowNanos() + OutageGrace.nanosAfter(heartbeat, parts));
+                extendedUntilNanos = Math.max(
+                        extendedUntilNanos, parts.nowNanos() + parts.workload().graceNanos(heartbeat.leaseNanos()));
             }
         }
     }

@@ -3,6 +3,7 @@ package io.omnipaxos.replica;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.lease.HeldLease;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
@@ -11,12 +12,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The longer grants that the leader of one ballot asks for while long work depends on its token. They are a second lease with
  * its own write quorum, towards which only the responses to extended heartbeats count.
+ *
+ * <p>A sole member revokes its leadership before any other node can become a member. If its storage cannot pass to another process
+ * either, it has no successor, so its lease is unlimited for as long as it grants it to itself.
  */
 final class LeaseExtension {
 
     private final long ordinaryNanos;
     private final long extendedNanos;
+    private final boolean hasNoSuccessor;
     private final HeldLease held;
+    private boolean unlimited;
 
     // The latest unbroken series of extended rounds.
     private long firstRound;
@@ -26,6 +32,7 @@ final class LeaseExtension {
         LeaseTerms ordinary = parts.settings().lease();
         this.ordinaryNanos = ordinary.durationNanos();
         this.extendedNanos = Math.max(ordinaryNanos, parts.workload().extendedLeaseNanos());
+        this.hasNoSuccessor = parts.peers().isEmpty() && parts.workload().allowsUnlimitedLease();
         this.held = new HeldLease(
                 ballot,
                 parts.pid(),
@@ -40,6 +47,7 @@ final class LeaseExtension {
 
     /** Called for each round of the ordinary lease. Returns the duration that its heartbeats ask for. */
     long beginRound(ClockReading now, boolean granted, boolean extended) {
+        unlimited = granted && hasNoSuccessor;
         boolean continues = isRequested();
         long round = held.beginRound(now, granted && extended);
         if (!extended) {
@@ -63,9 +71,13 @@ final class LeaseExtension {
             return null;
         }
         Lease extended = held.lease(ordinary.fencingToken());
-        return extended != null
+        Lease lease = extended != null
                         && extended.sentAt().nanos() >= ordinary.sentAt().nanos()
                 ? extended
                 : ordinary;
+        return unlimited
+                ? new Lease(
+                        lease.ballot(), lease.fencingToken(), lease.sentAt(), Timings.unlimited(lease.durationNanos()))
+                : lease;
     }
 }

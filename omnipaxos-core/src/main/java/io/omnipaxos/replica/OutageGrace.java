@@ -1,22 +1,17 @@
 package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
  * Delays a follower's candidacy while a leader with an extended lease may still return: beyond the grant, unless its process has ended,
- * and once more after an outage, because links seldom return at the same moment. The holder of a name has as long. Only Ballot Leader
- * Election lets a follower observe an outage.
+ * and once more after an outage, because links seldom return at the same moment. Only Ballot Leader Election lets a follower observe
+ * an outage. {@link Timings} has the duration.
  */
 final class OutageGrace {
-
-    /** In election timeouts. Each peer replies once per timeout. */
-    private static final int SILENCE = 2;
-
-    /** The grace in extended leases: a session and an election, which a name on a paused leader survives. */
-    private static final double LEASES = 1.44;
 
     private final Parts parts;
     private final Map<Long, Long> repliedAtTick = new TreeMap<>();
@@ -29,18 +24,11 @@ final class OutageGrace {
         this.parts = parts;
     }
 
-    /** Returns 0 unless the lease is extended. That of a leader with a longer timeout than this node's looks the same. */
-    static long nanosAfter(LeaderHeartbeat heartbeat, Parts parts) {
-        boolean extended = parts.workload().extendedLeaseNanos() > 0
-                && heartbeat.leaseNanos() > parts.settings().lease().durationNanos();
-        return extended ? (long) (LEASES * heartbeat.leaseNanos()) : 0;
-    }
-
     /** A heartbeat of the promised ballot has arrived. */
     void heartbeat(LeaderHeartbeat heartbeat) {
         if (heartbeat.happy()) {
             leader = heartbeat.ballot();
-            graceNanos = nanosAfter(heartbeat, parts);
+            graceNanos = parts.workload().graceNanos(heartbeat.leaseNanos());
             afterHeartbeatUntilNanos = parts.nowNanos() + graceNanos;
             afterOutageUntilNanos = Long.MIN_VALUE;
         }
@@ -71,7 +59,7 @@ final class OutageGrace {
     }
 
     private boolean hearsQuorum() {
-        long since = parts.ticks() - (long) SILENCE * parts.settings().electionTicks();
+        long since = parts.ticks() - (long) Timings.SILENCE * parts.settings().electionTicks();
         long others =
                 repliedAtTick.values().stream().filter(tick -> tick >= since).count();
         return others + 1 >= parts.configuration().quorums().read();

@@ -12,15 +12,20 @@ final class RestartWait {
 
     private final EffectsBuilder effects;
     private final long configuredNanos;
+    private final long extendedNanos;
     private long storedNanos;
     private long allEndAtNanos;
     private long latestNanos;
     private long latestEndsAtNanos;
 
-    /** @param configuredNanos this node's own lease duration, the best guess for the next grant while there is none */
-    RestartWait(EffectsBuilder effects, long configuredNanos, long storedNanos, long nowNanos) {
+    /**
+     * @param configuredNanos this node's own lease duration, the best guess for the next grant while there is none
+     * @param extendedNanos this node's extended lease, or 0
+     */
+    RestartWait(EffectsBuilder effects, long configuredNanos, long extendedNanos, long storedNanos, long nowNanos) {
         this.effects = effects;
         this.configuredNanos = configuredNanos;
+        this.extendedNanos = extendedNanos;
         this.storedNanos = storedNanos;
         this.allEndAtNanos = nowNanos + storedNanos;
         this.latestEndsAtNanos = nowNanos;
@@ -40,9 +45,12 @@ final class RestartWait {
         }
     }
 
-    /** Lowers the stored value to the lease duration in use, once that covers what remains of all longer grants. */
+    /**
+     * Lowers the stored value to the lease duration in use, once that covers what remains of all longer grants. It stays at the
+     * extended lease, because a node responds to no heartbeat during this write, and each long run would cause two.
+     */
     void settle(long nowNanos) {
-        long inUse = nowNanos < latestEndsAtNanos ? latestNanos : configuredNanos;
+        long inUse = Math.max(extendedNanos, nowNanos < latestEndsAtNanos ? latestNanos : configuredNanos);
         if (inUse < storedNanos && allEndAtNanos - nowNanos <= inUse) {
             store(inUse);
         }

@@ -7,6 +7,7 @@ import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Checks that the stored restart wait falls after longer grants have expired. {@link Grants} checks that it does not fall
@@ -25,8 +26,8 @@ final class RestartWaits {
         this.invariants = invariants;
     }
 
-    /** Observes a message, with the durable state of its sender and the true time. */
-    void sent(Envelope envelope, DurableState stored, long nanos) {
+    /** Observes a message, with the durable state of its sender, the wait that the sender may keep, and the true time. */
+    void sent(Envelope envelope, DurableState stored, LongSupplier keptNanos, long nanos) {
         if (envelope.message() instanceof LeaderHeartbeat heartbeat) {
             Long former = leases.put(heartbeat.ballot(), heartbeat.leaseNanos());
             if (former != null && former != heartbeat.leaseNanos()) {
@@ -34,7 +35,8 @@ final class RestartWaits {
             }
         } else if (envelope.message() instanceof HeartbeatAnswer answer
                 && answer.granted()
-                && answer.ballot().equals(stored.promise())) {
+                && answer.ballot().equals(stored.promise())
+                && stored.largestGrantNanos() > keptNanos.getAsLong()) {
             granted(envelope.from(), stored, nanos);
         }
     }

@@ -129,6 +129,11 @@ public final class SimulatedNode {
         return present().host();
     }
 
+    /** Returns the extended lease of the running process, or 0. */
+    long extendedLeaseNanos() {
+        return isUp() ? host().options().timings(node().settings()).extendedLease() : 0;
+    }
+
     UUID storageId() {
         return present().storage().identity();
     }

@@ -122,7 +122,7 @@ public final class Simulation {
             public void sent(Envelope envelope) {
                 grants.sent(envelope);
                 DurableState stored = node(envelope.from()).durableState();
-                restartWaits.sent(envelope, stored, timeline.now());
+                restartWaits.sent(envelope, stored, node(envelope.from())::extendedLeaseNanos, timeline.now());
                 durability.sent(envelope, stored);
                 if (timeline.now() >= nextMinuteNanos) {
                     nextMinuteNanos = timeline.now() + Duration.ofMinutes(1).toNanos();

@@ -28,6 +28,10 @@ import java.util.stream.Stream;
 /** Three simulated nodes, each with a coordinator that declares the same names unless a test changes that. */
 final class CoordinatedCluster {
 
+    /** The starter's default session, in election timeouts. */
+    static final double SESSION = Clusters.inTimeouts(Duration.ofNanos(
+            LongRun.OPTIONS.timings(SimulationSettings.of(0, 3).of(1)).session()));
+
     final Simulation simulation;
     final List<String> events = new ArrayList<>();
 
@@ -42,7 +46,7 @@ final class CoordinatedCluster {
     /** Whether a node that starts now supports only feature level 2, as release 0.3.0 does. */
     LongPredicate isOlder = pid -> false;
 
-    NodeOptions options = NodeOptions.NONE;
+    NodeOptions options = LongRun.OPTIONS;
     long maxLockBytes = Long.MAX_VALUE;
     LongPredicate stands = pid -> true;
     Function<SimulatedProcess, List<Service>> otherServices = process -> List.of();
@@ -122,7 +126,7 @@ final class CoordinatedCluster {
     }
 
     private SimulatedApplication application(SimulatedProcess process) {
-        ((SimulatedHost) process).setOptions(options);
+        ((SimulatedHost) process).setOptions(options.withSession(settings.sessionDuration()));
         Coordinator coordinator = new Coordinator(settings, maxLockBytes);
         coordinators.put(process.pid(), coordinator);
         for (String name : names.apply(process.pid())) {

@@ -27,7 +27,6 @@ class DeferredReadmissionTest {
     @BeforeEach
     void replaceADisk() {
         cluster.waitsForLeader = true;
-        cluster.options = LongRun.OPTIONS;
         cluster.start();
         leader = Clusters.leader(simulation);
         leadership = leader.node().leadership();

@@ -91,7 +91,7 @@ final class Deployment {
             simulation.configure(
                     pid, node -> node.toBuilder().configuration(file).build());
             options.put(
-                    pid, new NodeOptions(LongRun.OPTIONS.extendedLease(), new NodeOptions.Peers(urls(file), enabled)));
+                    pid, new NodeOptions(LongRun.OPTIONS.maxLease(), null, new NodeOptions.Peers(urls(file), enabled)));
             perform(ActionKind.START, pid);
         }
     }

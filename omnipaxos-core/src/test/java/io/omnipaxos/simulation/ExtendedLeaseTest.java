@@ -3,6 +3,7 @@ package io.omnipaxos.simulation;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import java.time.Duration;
@@ -25,7 +26,6 @@ class ExtendedLeaseTest {
 
     @BeforeEach
     void start() {
-        cluster.options = LongRun.OPTIONS;
         cluster.start(CoordinatedCluster.numbered(3));
         leader = Clusters.leader(simulation);
         leadership = leader.node().leadership();
@@ -118,6 +118,73 @@ class ExtendedLeaseTest {
         simulation.run(timeouts(8));
 
         assertThat(cluster.events).noneMatch(event -> event.endsWith("revoked"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 60, 125, 190, 250, 1000})
+    void line14_leaderThatFreezesDuringAFencedRunSuspendsNoNameOfAnotherNode(long afterMillis) {
+        simulation.run(Duration.ofMillis(afterMillis));
+        fencedRun();
+
+        cluster.perform(ActionKind.PAUSE, leader.pid());
+        simulation.run(timeouts(20));
+
+        assertThat(simulation.leaders()).hasSize(1).doesNotContain(leader);
+        assertThat(cluster.events).noneMatch(event -> event.endsWith("revoked"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1000, 3000})
+    void line7_stalledFollowersEndNoLeaseAroundALaterRun(long stallsAfterMillis) {
+        runForASecond();
+        simulation.run(Duration.ofMinutes(1));
+
+        Duration stall = simulation.now().plusMillis(stallsAfterMillis);
+        simulation.schedule(followers.stream()
+                .map(pid -> Action.at(stall.toMillis(), ActionKind.STALL_DISK, pid, 3000))
+                .toList());
+        simulation.run(Duration.ofMillis(1));
+        runForASecond();
+
+        simulation.runWhile(leader::isLeader, timeouts(14));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void line13_onlyTheTimeOutsideAWaitForTheLogMakesARunLong(boolean computes) {
+        LongRun run = new LongRun(leadership);
+        run.work().setLongAfter(AdmittedWork.SHORT_RUN);
+        run.work().dependOnToken();
+
+        followers.forEach(pid -> cluster.perform(ActionKind.STALL_DISK, pid, 1000));
+        Clusters.put(simulation, 1);
+        simulation.run(Duration.ofMillis(computes ? 1350 : 1050));
+
+        assertThat(leadership.leaseRemaining().orElseThrow().compareTo(Clusters.TIMEOUT) > 0)
+                .isEqualTo(computes);
+    }
+
+    @Test
+    void line13_runThatKeepsWritingToSlowDisksIsLong() {
+        followers.forEach(pid -> cluster.perform(ActionKind.SLOW_DISK, pid, 150_000));
+        LongRun run = new LongRun(leadership);
+        run.work().setLongAfter(AdmittedWork.SHORT_RUN);
+        run.work().dependOnToken();
+
+        Clusters.put(simulation, 100);
+        simulation.run(timeouts(3));
+
+        assertThat(leadership.leaseRemaining().orElseThrow()).isGreaterThan(timeouts(4));
+    }
+
+    @Test
+    void readOfAFollowerOutlastsALeaderThatRestartsDuringItsExtendedLease() {
+        fencedRun();
+        cluster.perform(ActionKind.POWER_CUT, leader.pid());
+        cluster.perform(ActionKind.START, leader.pid());
+
+        assertThat(cluster.await(simulation.node(followers.get(0)).node().readBarrier()))
+                .isPositive();
     }
 
     @ParameterizedTest
@@ -248,6 +315,12 @@ class ExtendedLeaseTest {
         LongRun run = LongRun.fenced(leadership);
         simulation.run(Duration.ofMillis(20));
         return run;
+    }
+
+    private void runForASecond() {
+        LongRun run = LongRun.fenced(leadership);
+        simulation.runWhile(run::isIntact, timeouts(2));
+        run.end();
     }
 
     private List<Map<String, Long>> namesOfFollowers() {

@@ -36,7 +36,6 @@ class FailbackHandoverTest {
             processes.add(started);
             return List.of();
         };
-        cluster.options = LongRun.OPTIONS;
         cluster.start();
         leader = Clusters.leader(simulation);
         process = processes.stream()

@@ -110,7 +110,7 @@ class FencedLocksTest {
         CompletableFuture<Optional<FencedLock>> waiter = request(2, "key", LONG);
 
         cluster.perform(ActionKind.PAUSE, 1);
-        simulation.runWhile(() -> !(held.isHeld() && waiter.isDone()), timeouts(8));
+        simulation.runWhile(() -> !(held.isHeld() && waiter.isDone()), timeouts(CoordinatedCluster.SESSION + 2));
 
         assertThat(waiter.getNow(Optional.empty())).isPresent();
         assertThat(held.isHeld()).isFalse();
@@ -159,7 +159,8 @@ class FencedLocksTest {
 
         assertThat(cluster.await(request(staying, "waited for", Duration.ZERO))).isPresent();
         assertThat(cluster.await(request(staying, "held", Duration.ZERO))).isEmpty();
-        assertThat(cluster.await(request(staying, "held", timeouts(7)))).isPresent();
+        assertThat(cluster.await(request(staying, "held", timeouts(CoordinatedCluster.SESSION + 1))))
+                .isPresent();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.omnipaxos.simulation;
 
 import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
@@ -11,7 +12,7 @@ import java.time.Duration;
 final class LongRun {
 
     /** The starter's defaults. */
-    static final NodeOptions OPTIONS = new NodeOptions(Clusters.timeouts(5));
+    static final NodeOptions OPTIONS = new NodeOptions(Timings.UNLIMITED);
 
     final Admission admission;
     private final Leadership leadership;

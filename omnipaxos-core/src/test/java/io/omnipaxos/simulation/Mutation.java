@@ -304,7 +304,7 @@ enum Mutation {
     SESSION_ENDED_BY_A_MISSED_RENEWAL(
             "coordination/SessionKeeper",
             "if (attachment.log.isLost(session)) {",
-            "if (attachment.log.isLost(session) || (lease != null && lease.remainingNanos(attachment.host.now()) < durationNanos * 3 / 4)) {"),
+            "if (attachment.log.isLost(session) || (lease != null && lease.remainingNanos(attachment.host.now()) < timings.session() * 3 / 4)) {"),
     SESSION_EXPIRED_EARLY(
             "internal/embedded/SessionTimers", ">= session.durationNanos()", ">= session.durationNanos() / 10 * 8"),
     SESSION_RENEWAL_NOT_RECORDED("internal/embedded/PeerSessions", "timers.renewed(session, host.nanos());", ""),
@@ -480,6 +480,20 @@ enum Mutation {
     LONG_WORK_DRAIN_IGNORES_STOPPING_VOTER(
             "replica/Reconfiguration", "} else if (isQuorumLeaving()) {", "} else if (false) {"),
     LONG_WORK_REQUESTED_CHANGE_WAITS("internal/embedded/LeaderWorkload", "requested || ", ""),
+    BYSTANDER_SESSION_SHORTER_THAN_THE_GRACE(
+            "internal/timing/Timings",
+            "sessionTimeouts * timeout : session",
+            "6 * timeout : session",
+            "internal/timing/Timings",
+            "Math.floor(duration * heldFraction)",
+            "Math.floor(sessionTimeouts * timeout * heldFraction)"),
+    BYSTANDER_RESTART_WAIT_FALLS_AFTER_EACH_RUN("replica/RestartWait", "Math.max(extendedNanos,", "Math.max(0,"),
+    BYSTANDER_WAIT_FOR_THE_LOG_MAKES_A_RUN_LONG(
+            "internal/embedded/EmbeddedLog", "workload.tick(now, appends.oldest(), reads.oldest());", ""),
+    BYSTANDER_NO_RENEWAL_AFTER_A_RIVALS_PROMISE(
+            "internal/embedded/PeerSessions", "lastLeader == 0 ||", "view.leader() == null ||"),
+    BYSTANDER_READ_FAILS_DURING_THE_GRACE(
+            "internal/embedded/EmbeddedLog", "readIndex.index() < 0 && view.leader() != null", "false"),
     ROLLOUT_APPLIED_ID_QUALIFIES(
             "internal/embedded/MembershipAgreement",
             "configured.id() > unchangedSince",
@@ -507,6 +521,9 @@ enum Mutation {
     String simulator() {
         if (name().startsWith("LONG_WORK_")) {
             return "simulation.LongWorkSimulation";
+        }
+        if (name().startsWith("BYSTANDER_")) {
+            return "simulation.BystanderSimulation";
         }
         if (name().startsWith("ROLLOUT_")) {
             return "simulation.MembershipSimulation";

@@ -54,7 +54,9 @@ class NamedLeadershipsTest {
         }
 
         cluster.perform(ActionKind.CRASH, crashed);
-        simulation.runWhile(() -> undisturbed.stream().allMatch(BooleanSupplier::getAsBoolean), timeouts(7.5));
+        simulation.runWhile(
+                () -> undisturbed.stream().allMatch(BooleanSupplier::getAsBoolean),
+                timeouts(CoordinatedCluster.SESSION + 1.5));
         assertThat(cluster.loads()).containsExactlyInAnyOrder(0, 6, 6);
 
         cluster.perform(ActionKind.START, crashed);
@@ -68,7 +70,7 @@ class NamedLeadershipsTest {
         cluster.start(numbered(6));
 
         cluster.perform(ActionKind.CRASH, 1);
-        for (double passed = 0; passed < 7; passed += interval) {
+        for (double passed = 0; passed < CoordinatedCluster.SESSION + 1; passed += interval) {
             simulation.leaders().forEach(leader -> cluster.perform(ActionKind.RESIGN, leader.pid()));
             simulation.run(timeouts(interval));
         }

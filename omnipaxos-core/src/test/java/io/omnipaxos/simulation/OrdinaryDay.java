@@ -19,7 +19,6 @@ final class OrdinaryDay {
     OrdinaryDay(long seed) {
         random = new SplittableRandom(seed);
         CoordinatedCluster cluster = new CoordinatedCluster(seed, random.nextInt(4) == 0 ? 5 : 3, 0);
-        cluster.options = LongRun.OPTIONS;
         cluster.waitsForLeader = true;
         simulation = Clusters.settled(cluster.simulation);
         leader = Clusters.leader(simulation).pid();

@@ -6,6 +6,7 @@ import io.omnipaxos.internal.failback.FailbackPolicy.View;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.internal.tenure.IdleWait;
 import io.omnipaxos.internal.tenure.LocalLeadership;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.OmniPaxosNode;
@@ -154,8 +155,8 @@ public final class Failback implements SmartLifecycle {
             NodeSettings settings = node.settings();
             this.node = node;
             this.leadership = (ClusterLeadership) ((LocalLeadership) node.leadership()).grantor();
-            // Followers exchange messages once in each election timeout.
-            this.maxSilence = settings.electionTimeout().multipliedBy(2).plus(settings.leaseDuration());
+            this.maxSilence =
+                    settings.electionTimeout().multipliedBy(Timings.SILENCE).plus(settings.leaseDuration());
             Duration maxPause = settings.leaseDuration().plusMillis(INTERVAL_MILLIS);
             this.policy = new FailbackPolicy(settings.pid(), settings.priority(), delay, maxPause);
             leadership.setChoiceRecorder((ending, successor) ->

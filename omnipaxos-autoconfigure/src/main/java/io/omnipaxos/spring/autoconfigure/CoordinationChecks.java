@@ -30,7 +30,7 @@ record CoordinationChecks(DerivedSettings settings, Errors errors) {
             reject(
                     "session.duration",
                     "must be at least the election timeout, " + PropertyText.of(least)
-                            + ", and below one day; omit it for six election timeouts");
+                            + ", and below one day; omit it for the default");
         }
     }
 

@@ -2,6 +2,8 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Placement;
+import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.node.NodeSettings;
@@ -28,9 +30,6 @@ import org.springframework.util.unit.DataSize;
 final class DerivedSettings {
 
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(5);
-
-    /** The default duration of a session, in election timeouts. */
-    private static final int SESSION_TIMEOUTS = 6;
 
     /** The frame of a map's command. */
     private static final int COMMAND_OVERHEAD_BYTES = 128;
@@ -105,19 +104,19 @@ final class DerivedSettings {
         return Objects.requireNonNullElseGet(properties.lease().duration(), this::electionTimeout);
     }
 
-    /**
-     * Returns the lease for long work, or zero if the application has chosen its lease. It is one election timeout shorter than a
-     * session, so that other nodes' sessions outlast the failover. The log stands still meanwhile, so longer sessions do not count.
-     */
-    static Duration extendedLease(OmniPaxosProperties properties, NodeSettings node) {
-        Duration timeout = node.electionTimeout();
-        if (properties.lease().duration() != null || !node.leaseDuration().equals(timeout)) {
+    /** Returns the longest lease that the application and a built-in storage allow. A Redis storage can pass to another process. */
+    static Duration maxLease(OmniPaxosProperties properties, NodeSettings node) {
+        if (properties.lease().duration() != null || !node.leaseDuration().equals(node.electionTimeout())) {
             return Duration.ZERO;
         }
-        Duration longest = timeout.multipliedBy(SESSION_TIMEOUTS);
-        Duration session = properties.session().duration();
-        Duration extended = (session == null || session.compareTo(longest) > 0 ? longest : session).minus(timeout);
-        return extended.compareTo(timeout) > 0 ? extended : Duration.ZERO;
+        return properties.storage().type() == OmniPaxosProperties.Storage.Type.REDIS
+                ? Timings.longestExtendedLease(node.electionTimeout())
+                : Timings.UNLIMITED;
+    }
+
+    /** Returns the timings of an embedded node with a built-in storage. */
+    Timings timings(NodeSettings node) {
+        return new NodeOptions(maxLease(properties, node), mode.sessionDuration(), null).timings(node);
     }
 
     /** Five times in a lease, but no faster than the clock ticks. */
@@ -237,7 +236,7 @@ final class DerivedSettings {
 
     /** Adds the settings of both modes to {@link ModeSettings#nodeSettings}. */
     NodeSettings nodeSettings(Set<Long> peers, boolean joins) {
-        return mode.nodeSettings(peers, joins)
+        NodeSettings node = mode.nodeSettings(peers, joins)
                 .priority(leaderPriority())
                 .bootstrap(bootstrap())
                 .lease(leaseDuration(), maxClockDrift())
@@ -251,5 +250,15 @@ final class DerivedSettings {
                         properties.storage().snapshotAfterSize().toBytes())
                 .interruptsOnLoss(properties.lease().interruptOnLoss())
                 .build();
+        if (properties.mode() == OmniPaxosProperties.Mode.DATABASE) {
+            return node;
+        }
+        // A follower's call must outlast the wait for a leader with an extended lease.
+        Timings timings = timings(node);
+        return timings.extendedLease() == 0 || timings.callTimeout() <= APPEND_TIMEOUT.toNanos()
+                ? node
+                : node.toBuilder()
+                        .appendTimeout(Duration.ofNanos(timings.callTimeout()))
+                        .build();
     }
 }

@@ -135,12 +135,14 @@ class NodeConfiguration {
             ObjectProvider<NodeObserver> observers,
             ObjectProvider<Activities> omniPaxosObservedActivities) {
         // An application's own storage may pass to another process after one ordinary lease.
-        Duration extendedLease = isBuiltIn(omniPaxosStorageFactory, beanFactory)
-                ? DerivedSettings.extendedLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
+        Duration maxLease = isBuiltIn(omniPaxosStorageFactory, beanFactory)
+                ? DerivedSettings.maxLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
                 : Duration.ZERO;
         Supplier<NodeFactory.Maker> makers = () -> {
             NodeOptions options = new NodeOptions(
-                    extendedLease, peers(omniPaxosNodeSettings, omniPaxosConnectionDetails, omniPaxosDerivedSettings));
+                    maxLease,
+                    omniPaxosDerivedSettings.mode().sessionDuration(),
+                    peers(omniPaxosNodeSettings, omniPaxosConnectionDetails, omniPaxosDerivedSettings));
             Services services = omniPaxosServices.forStart();
             List<NodeObserver> allObservers = observers.orderedStream().toList();
             return (settings, storage, transport) -> new OmniPaxosNode(

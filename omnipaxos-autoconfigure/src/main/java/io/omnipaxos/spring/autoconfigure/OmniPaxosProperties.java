@@ -469,8 +469,8 @@ public record OmniPaxosProperties(
     /**
      * Lease that covers all names and locks of this process.
      *
-     * @param duration How long names and locks outlast a crashed process. Defaults to six election timeouts. Database mode
-     *     uses the lease duration instead.
+     * @param duration How long names and locks outlast a crashed process. Defaults to nine election timeouts, or six if the lease is
+     *     never extended. A shorter session shortens the pause that a long run survives. Database mode uses the lease duration instead.
      */
     public record Session(@Nullable Duration duration) {}
 

@@ -37,7 +37,7 @@ public final class OmniPaxosRedisStorageAutoConfiguration {
     StorageFactory omniPaxosStorageFactory(
             RedisConnectionFactory connections, NodeSettings omniPaxosNodeSettings, OmniPaxosProperties properties) {
         RedisStorage redis = properties.storage().redis();
-        Duration extended = DerivedSettings.extendedLease(properties, omniPaxosNodeSettings);
+        Duration extended = DerivedSettings.maxLease(properties, omniPaxosNodeSettings);
         RedisStorageSettings settings = new RedisStorageSettings(
                 redis.keyPrefix(),
                 omniPaxosNodeSettings.clusterId(),

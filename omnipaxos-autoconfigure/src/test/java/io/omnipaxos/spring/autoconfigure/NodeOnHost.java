@@ -33,6 +33,10 @@ public final class NodeOnHost {
         return settings.properties();
     }
 
+    DerivedSettings settings() {
+        return settings;
+    }
+
     public long pid() {
         return settings.pid();
     }

@@ -339,6 +339,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
             loop.retainProposals(appends::isOpen);
         }
         sessions.tick();
+        workload.tick(now, appends.oldest(), reads.oldest());
         refreshWorkload();
         membership.tick(announcements.recentReports());
         membershipWarning.tick(membership.advice());
@@ -559,6 +560,10 @@ final class EmbeddedLog implements Log, Notice.Visitor {
 
     @Override
     public void readIndex(Notice.ReadIndex readIndex) {
+        if (readIndex.index() < 0 && view.leader() != null) {
+            reads.deferred(readIndex.number());
+            return;
+        }
         reads.answered(readIndex.number(), readIndex.index(), host.nanos());
         reads.appliedThrough(applier.appliedIndex());
     }

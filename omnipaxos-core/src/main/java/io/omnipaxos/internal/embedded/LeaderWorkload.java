@@ -7,6 +7,7 @@ import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.internal.runtime.NodeContext;
 import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.internal.tenure.IdleWait;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.node.Elections;
@@ -37,12 +38,18 @@ final class LeaderWorkload implements Workload {
     private final NodeContext node;
     private final ConfiguredMembership membership;
     private final ClusterLeadership leadership;
-    private final long extendedLeaseNanos;
+    private final Timings timings;
+    private final boolean allowsUnlimitedLease;
     private final long timeoutNanos;
     private final Map<Long, Long> stoppingUntilNanos = new TreeMap<>();
 
     private long token;
     private boolean needsExtendedLease;
+
+    // As of the previous tick.
+    private long tickNanos;
+    private long oldestAppend;
+    private long oldestRead;
 
     private @Nullable IdleWait wait;
     private long askedAtNanos;
@@ -61,7 +68,9 @@ final class LeaderWorkload implements Workload {
         this.membership = membership;
         this.node = node;
         this.leadership = node.leadership();
-        this.extendedLeaseNanos = NodeOptions.of(node.host()).extendedLease().toNanos();
+        NodeOptions options = NodeOptions.of(node.host());
+        this.timings = options.timings(node.settings());
+        this.allowsUnlimitedLease = options.maxLease().equals(Timings.UNLIMITED);
         this.timeoutNanos = node.settings().electionTimeout().toNanos();
     }
 
@@ -74,6 +83,19 @@ final class LeaderWorkload implements Workload {
         wait = token == fencingToken ? wait : null;
         token = fencingToken;
         needsExtendedLease = false;
+    }
+
+    /**
+     * Stops the age of running work while the same append or read has been the oldest for a whole tick. Otherwise a lost quorum or a
+     * stalled disk would turn a short run into a long one, whose extended lease then delays the failover.
+     */
+    void tick(long nowNanos, long append, long read) {
+        if ((append != 0 && append == oldestAppend) || (read != 0 && read == oldestRead)) {
+            leadership.local().awaitedWork().forEach(work -> work.excludeFromAge(tickNanos, nowNanos));
+        }
+        tickNanos = nowNanos;
+        oldestAppend = append;
+        oldestRead = read;
     }
 
     /** Looks at the running work, which is too expensive for each step. Returns whether it has begun to need an extended lease. */
@@ -90,7 +112,7 @@ final class LeaderWorkload implements Workload {
         boolean draining =
                 (wait != null || leadership.sparesRuns()) && leadership.local().isHandingOver();
         boolean before = needsExtendedLease;
-        needsExtendedLease = extendedLeaseNanos > 0
+        needsExtendedLease = timings.extendedLease() > 0
                 && leadership
                         .local()
                         .awaitedWork()
@@ -100,7 +122,17 @@ final class LeaderWorkload implements Workload {
 
     @Override
     public long extendedLeaseNanos() {
-        return extendedLeaseNanos;
+        return timings.extendedLease();
+    }
+
+    @Override
+    public long graceNanos(long requestedLeaseNanos) {
+        return timings.graceAfter(requestedLeaseNanos);
+    }
+
+    @Override
+    public boolean allowsUnlimitedLease() {
+        return allowsUnlimitedLease;
     }
 
     @Override

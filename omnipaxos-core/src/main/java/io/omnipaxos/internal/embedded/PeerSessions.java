@@ -9,14 +9,11 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.runtime.FeatureLevels;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.SessionExpiry;
-import io.omnipaxos.internal.service.ExtendedLeaseAware;
-import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
 import io.omnipaxos.message.LearningMessage.Stopping;
-import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.Host;
@@ -63,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * or not the previous lease had run out, and the argument above covers the new lease. Leaders of earlier releases
  * confirm by the same rule; they only count an outage against the session, and so may close it sooner.
  */
-final class PeerSessions implements SessionLog, ExtendedLeaseAware {
+final class PeerSessions implements SessionLog {
 
     private final NodeRuntime runtime;
     private final NodeSettings settings;
@@ -83,6 +80,9 @@ final class PeerSessions implements SessionLog, ExtendedLeaseAware {
     private final long owner;
 
     private @Nullable Renewing renewing;
+
+    /** Receives the renewals until another leader is known, because it may keep its lease after this node has promised a rival. */
+    private long lastLeader;
 
     // the leader's
     private SessionTimers timers = new SessionTimers(0, 0, 0);
@@ -148,12 +148,6 @@ final class PeerSessions implements SessionLog, ExtendedLeaseAware {
     }
 
     @Override
-    public boolean followsExtendedLease() {
-        LeaderHeartbeat latest = view.leaderHeartbeat();
-        return latest != null && latest.leaseNanos() > settings.leaseDuration().toNanos();
-    }
-
-    @Override
     public Duration duration(Duration configured) {
         return configured;
     }
@@ -178,11 +172,10 @@ final class PeerSessions implements SessionLog, ExtendedLeaseAware {
         loop.execute(() -> {
             renewing = new Renewing(session, confirmed);
             ClockReading now = host.now();
-            Leader leader = view.leader();
             // A node whose state machine hangs would never see the names and locks that it is given.
             if (!stalled.getAsBoolean()) {
                 send(
-                        leader == null || admissions.heldLease() != null ? settings.pid() : leader.pid(),
+                        lastLeader == 0 || admissions.heldLease() != null ? settings.pid() : lastLeader,
                         new SessionRenewal(session.id(), now.nanos(), now.wallMillis(), false));
             }
         });
@@ -296,6 +289,7 @@ final class PeerSessions implements SessionLog, ExtendedLeaseAware {
 
     /** Passes the timers of this node's last leadership on to a later leader. */
     void leaderKnown(Ballot leader) {
+        lastLeader = leader.pid();
         if (!ledBallot.isNone() && leader.isAbove(ledBallot)) {
             passTimersTo(leader.pid());
         }

@@ -1,6 +1,9 @@
 package io.omnipaxos.internal.runtime;
 
+import io.omnipaxos.internal.timing.Timings;
+import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.node.Host;
+import io.omnipaxos.node.NodeSettings;
 import java.time.Duration;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -8,18 +11,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a node that only the starter provides.
  *
- * @param extendedLease what a leader asks for while long work depends on its token; zero if it never extends its lease
+ * @param maxLease the longest lease that the application and its storage allow; zero for only the ordinary one
+ * @param session the duration of sessions, or null for the default
  * @param peers null if the node's properties name no members, as when it joins
  */
-public record NodeOptions(Duration extendedLease, @Nullable Peers peers) {
+public record NodeOptions(
+        Duration maxLease,
+        @Nullable Duration session,
+        @Nullable Peers peers) {
 
     public static final NodeOptions NONE = new NodeOptions(Duration.ZERO);
 
     /** The URLs of the configured members, and whether that configuration may change the membership. */
     public record Peers(SortedMap<Long, String> urls, boolean reconfigure) {}
 
-    public NodeOptions(Duration extendedLease) {
-        this(extendedLease, null);
+    public NodeOptions(Duration maxLease) {
+        this(maxLease, null, null);
+    }
+
+    public NodeOptions withSession(@Nullable Duration duration) {
+        return new NodeOptions(maxLease, duration, peers);
+    }
+
+    public Timings timings(NodeSettings node) {
+        double held = LeaseTerms.heldFraction(node.maxClockDrift());
+        return Timings.of(node.electionTimeout(), node.leaseDuration(), held, maxLease, session);
     }
 
     /** A host that carries the options of its node. */

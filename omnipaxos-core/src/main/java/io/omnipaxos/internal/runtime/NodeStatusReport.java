@@ -4,6 +4,7 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.tenure.LocalLeadership;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.node.ClusterStatus;
 import io.omnipaxos.node.FeatureStatus;
@@ -55,7 +56,7 @@ public final class NodeStatusReport {
                 lease == null ? null : lease.fencingToken(),
                 lease == null
                         ? null
-                        : Duration.ofNanos(lease.remainingNanos(node.host().now())),
+                        : Timings.reported(lease.remainingNanos(node.host().now())),
                 leader == null ? leaderless(view, hanging) : null,
                 view.everLed(),
                 log.election(),

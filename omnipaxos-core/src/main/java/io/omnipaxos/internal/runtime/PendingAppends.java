@@ -141,8 +141,7 @@ public final class PendingAppends {
                             + " bytes; try again later");
         }
         long sequence = ++lastSequence;
-        long oldestPending =
-                open.isEmpty() ? sequence : open.keySet().iterator().next();
+        long oldestPending = open.isEmpty() ? sequence : oldest();
         Command command = new Command(new ProposalId(pid, boot, sequence), oldestPending, fencingToken, payload);
         Pending pending = new Pending(command, nowNanos + graceNanos, nowNanos + timeoutNanos);
         open.put(sequence, pending);
@@ -200,6 +199,11 @@ public final class PendingAppends {
             roundTripNanos = Math.max(nowNanos - pending.proposedAtNanos, roundTripNanos - roundTripNanos / 8);
             overtakenNanos = Math.max(overtakenNanos, pending.proposedAtNanos);
         }
+    }
+
+    /** Returns the sequence of the oldest open command, or 0 if there is none. */
+    public synchronized long oldest() {
+        return open.isEmpty() ? 0 : open.keySet().iterator().next();
     }
 
     /** What must be proposed again now. */

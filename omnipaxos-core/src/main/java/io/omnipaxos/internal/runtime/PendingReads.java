@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +104,16 @@ public final class PendingReads {
         return lastNumber;
     }
 
+    /** Returns the deadline of the oldest open read, which identifies it, or 0 if there is none. */
+    public synchronized long oldest() {
+        return Stream.concat(
+                        answered.values().stream(), unanswered.values().stream().map(question -> question.reads))
+                .flatMap(List::stream)
+                .findFirst()
+                .map(Read::deadlineNanos)
+                .orElse(0L);
+    }
+
     /** The number of the question that must be asked again, 0 if there is none. */
     public synchronized long due(long nowNanos) {
         long last = 0;
@@ -122,6 +133,11 @@ public final class PendingReads {
             question.askedAtNanos = nowNanos;
         }
         return last;
+    }
+
+    /** The known leader has no lease. Its reads wait without a grace, because it stays the leader for up to an extended lease. */
+    public synchronized void deferred(long number) {
+        unanswered.headMap(number, true).values().forEach(question -> question.waitsForLeader = true);
     }
 
     /** The leader has answered; what is applied already must be told again with {@link #appliedThrough} afterwards. */

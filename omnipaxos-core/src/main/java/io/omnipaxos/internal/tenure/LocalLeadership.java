@@ -8,6 +8,7 @@ import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.Listeners.Election;
+import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.internal.token.WorkMonitor;
@@ -436,7 +437,7 @@ public final class LocalLeadership implements Leadership {
     @Override
     public Optional<Duration> leaseRemaining() {
         Lease held = admissions.heldLease();
-        return held == null ? Optional.empty() : Optional.of(Duration.ofNanos(held.remainingNanos(clock.now())));
+        return held == null ? Optional.empty() : Optional.of(Timings.reported(held.remainingNanos(clock.now())));
     }
 
     @Override

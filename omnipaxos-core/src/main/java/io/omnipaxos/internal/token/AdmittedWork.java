@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** An admission as its leadership knows it, without the decorators that the application sees. Thread-safe. */
 public interface AdmittedWork {
 
+    /** The age from which a run of a job with frequent or short runs counts as long. */
+    Duration SHORT_RUN = Duration.ofMillis(200);
+
     /**
      * Returns the work behind an admission, or null if it comes from a leadership that the application has implemented itself.
      *
@@ -38,6 +41,9 @@ public interface AdmittedWork {
 
     /** Sets the age from which this work counts as long. Defaults to one second. */
     void setLongAfter(Duration age);
+
+    /** Excludes a period from the age of this work, unless it was already long before that period. */
+    void excludeFromAge(long fromNanos, long toNanos);
 
     /** Returns whether this work has the token, depends on it, and is long. */
     boolean needsExtendedLease(long token, long nowNanos);

@@ -24,6 +24,16 @@ public interface Workload {
         return 0;
     }
 
+    /** Returns {@code Timings.graceAfter}. */
+    default long graceNanos(long requestedLeaseNanos) {
+        return 0;
+    }
+
+    /** Returns whether the lease of a member without peers may be unlimited. Never changes. */
+    default boolean allowsUnlimitedLease() {
+        return false;
+    }
+
     default boolean needsExtendedLease() {
         return false;
     }

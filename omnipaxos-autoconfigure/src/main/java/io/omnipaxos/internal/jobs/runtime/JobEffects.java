@@ -30,7 +30,6 @@ final class JobEffects {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
-    private static final Duration SHORT_RUN = Duration.ofMillis(200);
     private static final Duration RECENTLY = Duration.ofMinutes(2);
 
     private final Job job;
@@ -226,8 +225,9 @@ final class JobEffects {
         boolean usuallyShort = !ref.isRecorded()
                 || job.record().runs().stream()
                         .filter(run -> ref.claim().startedAt() - run.claim().startedAt() < RECENTLY.toMillis())
-                        .anyMatch(run -> run.durationMillis() >= 0 && run.durationMillis() < SHORT_RUN.toMillis());
-        admitted.setLongAfter(usuallyShort ? SHORT_RUN : Duration.ZERO);
+                        .anyMatch(run ->
+                                run.durationMillis() >= 0 && run.durationMillis() < AdmittedWork.SHORT_RUN.toMillis());
+        admitted.setLongAfter(usuallyShort ? AdmittedWork.SHORT_RUN : Duration.ZERO);
         AdmittedWork previous = previousRun;
         previousRun = admitted;
         // The next leader cannot wait for a run without a record. Another run may use its token only at its end.
