@@ -292,6 +292,7 @@ public final class Admissions {
         private volatile boolean continuous;
         private volatile boolean dependsOnToken;
         private volatile long longAfterNanos = LONG_WORK.toNanos();
+        private volatile long excludedNanos;
         private volatile boolean threadInterrupted;
         private @Nullable Thread thread;
         private @Nullable Interrupter interrupter;
@@ -337,16 +338,16 @@ public final class Admissions {
 
         @Override
         public void excludeFromAge(long fromNanos, long toNanos) {
-            long age = Math.max(0, fromNanos - admittedNanos);
-            long longAfter = longAfterNanos;
-            if (age < longAfter) {
-                longAfterNanos = longAfter + Math.max(0, toNanos - admittedNanos - age);
+            long before = Math.max(0, fromNanos - admittedNanos);
+            long excluded = excludedNanos;
+            if (Math.max(0, before - excluded) < longAfterNanos) {
+                excludedNanos = Math.max(excluded, toNanos - admittedNanos - before);
             }
         }
 
         @Override
         public boolean needsExtendedLease(long token, long nowNanos) {
-            return dependsOnToken && fencingToken == token && nowNanos - admittedNanos >= longAfterNanos && isAwaited();
+            return dependsOnToken && fencingToken == token && nowNanos - admittedNanos - excludedNanos >= longAfterNanos && isAwaited();
         }
 
         @Override

@@ -296,7 +296,7 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
                     "node " + pid + " loses its name");
         }
         for (Run run : application.runs) {
-            if (bystander && run.failure != null && simulation.now().compareTo(callsMayFailUntil) > 0) {
+            if (bystander && run.failure != null && !mayFailCalls(pid)) {
                 require(false, "a " + run.job + " run of node " + pid + " fails: " + run.failure.getMessage());
             }
             if (!run.over && ((bystander && !run.admitted.isIntact()) || (run.mustKeepToken && run.hasLostToken()))) {
@@ -309,6 +309,12 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         if (simulation.node(pid).durableState().largestGrantNanos() > Clusters.TIMEOUT.toNanos()) {
             extendedBefore.add(pid);
         }
+    }
+
+    /** A node that has not regained its vote receives no heartbeats, so its calls do not wait for a leader with an extended lease. */
+    private boolean mayFailCalls(long pid) {
+        return simulation.now().compareTo(callsMayFailUntil) <= 0
+                || simulation.node(pid).node().status().withoutVote() != null;
     }
 
     private void checkProgress() {

@@ -3,6 +3,7 @@ package io.omnipaxos.simulation;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
@@ -171,10 +172,41 @@ class ExtendedLeaseTest {
         run.work().setLongAfter(AdmittedWork.SHORT_RUN);
         run.work().dependOnToken();
 
-        Clusters.put(simulation, 100);
-        simulation.run(timeouts(3));
+        keepWriting(timeouts(3));
 
         assertThat(leadership.leaseRemaining().orElseThrow()).isGreaterThan(timeouts(4));
+    }
+
+    @Test
+    void line13_slowWritesOfOtherWorkDelayAnExtensionByOneWrite() {
+        runForASecond();
+        simulation.run(timeouts(6));
+        followers.forEach(pid -> cluster.perform(ActionKind.SLOW_DISK, pid, 400_000));
+
+        new LongRun(leadership).work().dependOnToken();
+        keepWriting(Duration.ofMillis(1800));
+
+        assertThat(leadership.leaseRemaining().orElseThrow()).isGreaterThan(timeouts(4));
+    }
+
+    @Test
+    void candidateKeepsItsNameIfTheLeaderReturnsDuringTheElection() {
+        long candidate = followers.get(0);
+        long other = followers.get(1);
+        Ballot led = leader.durableState().promise();
+        simulation.node(other).node().withdraw();
+        fencedRun();
+        cluster.perform(ActionKind.PAUSE, leader.pid());
+        simulation.run(timeouts(7));
+        cluster.perform(ActionKind.SLOW_LOG, candidate, other, 300);
+        simulation.runUntil(
+                () -> simulation.node(candidate).durableState().promise().isAbove(led), timeouts(1));
+
+        cluster.perform(ActionKind.RESUME, leader.pid());
+        simulation.runUntil(leader::isLeader, timeouts(0.5));
+        simulation.run(timeouts(14));
+
+        assertThat(cluster.events).noneMatch(event -> event.matches(candidate + " name-. revoked"));
     }
 
     @Test
@@ -315,6 +347,13 @@ class ExtendedLeaseTest {
         LongRun run = LongRun.fenced(leadership);
         simulation.run(Duration.ofMillis(20));
         return run;
+    }
+
+    private void keepWriting(Duration time) {
+        for (long left = time.toMillis(); left > 0; left -= 100) {
+            Clusters.put(simulation, 1);
+            simulation.run(Duration.ofMillis(100));
+        }
     }
 
     private void runForASecond() {

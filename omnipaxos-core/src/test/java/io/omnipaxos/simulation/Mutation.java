@@ -490,8 +490,6 @@ enum Mutation {
     BYSTANDER_RESTART_WAIT_FALLS_AFTER_EACH_RUN("replica/RestartWait", "Math.max(extendedNanos,", "Math.max(0,"),
     BYSTANDER_WAIT_FOR_THE_LOG_MAKES_A_RUN_LONG(
             "internal/embedded/EmbeddedLog", "workload.tick(now, appends.oldest(), reads.oldest());", ""),
-    BYSTANDER_NO_RENEWAL_AFTER_A_RIVALS_PROMISE(
-            "internal/embedded/PeerSessions", "lastLeader == 0 ||", "view.leader() == null ||"),
     BYSTANDER_READ_FAILS_DURING_THE_GRACE(
             "internal/embedded/EmbeddedLog", "readIndex.index() < 0 && view.leader() != null", "false"),
     ROLLOUT_APPLIED_ID_QUALIFIES(

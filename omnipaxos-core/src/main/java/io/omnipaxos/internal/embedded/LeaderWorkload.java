@@ -46,8 +46,10 @@ final class LeaderWorkload implements Workload {
     private long token;
     private boolean needsExtendedLease;
 
+    /** The latest tick at which the log had made progress. */
+    private long progressNanos;
+
     // As of the previous tick.
-    private long tickNanos;
     private long oldestAppend;
     private long oldestRead;
 
@@ -91,9 +93,10 @@ final class LeaderWorkload implements Workload {
      */
     void tick(long nowNanos, long append, long read) {
         if ((append != 0 && append == oldestAppend) || (read != 0 && read == oldestRead)) {
-            leadership.local().awaitedWork().forEach(work -> work.excludeFromAge(tickNanos, nowNanos));
+            leadership.local().awaitedWork().forEach(work -> work.excludeFromAge(progressNanos, nowNanos));
+        } else {
+            progressNanos = nowNanos;
         }
-        tickNanos = nowNanos;
         oldestAppend = append;
         oldestRead = read;
     }

@@ -42,7 +42,10 @@ public interface AdmittedWork {
     /** Sets the age from which this work counts as long. Defaults to one second. */
     void setLongAfter(Duration age);
 
-    /** Excludes a period from the age of this work, unless it was already long before that period. */
+    /**
+     * Excludes a period from the age of this work, unless it was already long before that period. Only the longest period is excluded,
+     * so that work still ages while every write is slow.
+     */
     void excludeFromAge(long fromNanos, long toNanos);
 
     /** Returns whether this work has the token, depends on it, and is long. */
