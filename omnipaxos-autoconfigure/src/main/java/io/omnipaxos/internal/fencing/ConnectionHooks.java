@@ -126,7 +126,7 @@ final class ConnectionHooks {
     private @Nullable Hook hookInHolder() {
         if (inHolder == null && !holder.isOpen() && NonPublicMember.HELD_CONNECTION.isIn(holder)) {
             Connection target = holder.getConnection();
-            boolean isDynamic = Proxy.isProxyClass(target.getClass());
+            boolean isDynamic = Proxy.isProxyClass(target.getClass()) || isOfHikari(target);
             Hook hook = new Hook(target, isDynamic ? ConnectionProxy.class : Connection.class, false);
             if (hook.proxy != null) {
                 // The holder forgets its current connection when the last user has released it.
@@ -136,6 +136,11 @@ final class ConnectionHooks {
             }
         }
         return inHolder;
+    }
+
+    /** On the module path, no proxy can go below these final classes. Applications rarely cast to them, so interfaces must do. */
+    private static boolean isOfHikari(Object target) {
+        return target.getClass().getName().startsWith("com.zaxxer.hikari.");
     }
 
     private void runPending() throws SQLException {
@@ -167,7 +172,9 @@ final class ConnectionHooks {
         /** The pool's own wrappers hide a proxy, so there one of any class will do. */
         private @Nullable Object wrap(Object callee, Class<?> type) {
             Object standIn = StandIns.of(callee, type, handlerOf(callee));
-            return standIn == null && isInPool ? StandIns.ofInterfaces(callee, type, handlerOf(callee)) : standIn;
+            return standIn == null && (isInPool || isOfHikari(callee))
+                    ? StandIns.ofInterfaces(callee, type, handlerOf(callee))
+                    : standIn;
         }
 
         private InvocationHandler handlerOf(Object callee) {
