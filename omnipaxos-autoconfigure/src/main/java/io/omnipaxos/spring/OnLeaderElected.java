@@ -19,9 +19,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>The method should return promptly. Use {@link WhileLeader} for work that lasts as long as the leadership, instead of a loop or a
  * thread of your own: a leadership that resumes after a pause calls this method again with the same token. A call that has run for
- * {@code omnipaxos.callback.revoke-timeout} is reported, and is interrupted when the leadership ends or has been suspended for three
- * seconds. If it ignores that, the {@link OnLeaderRevoked} methods of its bean are called on another thread, and again after it has
- * returned.
+ * {@code omnipaxos.callback.revoke-timeout} is reported, and is interrupted when the leadership ends or is suspended. With
+ * {@code omnipaxos.lease.interrupt-on-loss=false}, a suspension must last three seconds for that. If the call ignores the interrupt,
+ * the {@link OnLeaderRevoked} methods of its bean are called on another thread, and again after it has returned.
  *
  * <p>Otherwise, elected and revoked callbacks strictly alternate. The callback thread waits for a {@code suspend} function to
  * complete. A bean that is initialized again on the leader, as Spring Cloud's refresh does with

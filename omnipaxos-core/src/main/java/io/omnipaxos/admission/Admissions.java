@@ -13,6 +13,7 @@ import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -228,7 +229,11 @@ public final class Admissions {
         List<Running> late = running.stream().filter(work -> work.isOf(last)).toList();
         // First, so that work which fails because of the interrupt already knows that it was cancelled.
         cancelRunning(last);
-        return late.stream().map(Running::interrupt).toList();
+        Set<Interrupter> interrupters = new HashSet<>();
+        List<String> names =
+                late.stream().map(work -> work.markInterrupted(interrupters)).toList();
+        Interrupter.interruptAll(interrupters);
+        return names;
     }
 
     /** Runs the {@linkplain Admission#onInterrupt cancellations} of this leadership's work and of earlier work. */
@@ -403,16 +408,18 @@ public final class Admissions {
         @Override
         public Scope bind() {
             Running before = bound();
-            boolean outermost = before == null || !before.isBoundHere();
+            // Nested work shares one interrupt, which lasts until the outermost scope closes.
+            Interrupter enclosing = before == null ? null : before.interrupterOfNested(fencingToken);
+            Interrupter used = enclosing == null ? new Interrupter(Thread.currentThread()) : enclosing;
             // Work that is not nested hides nothing, and skips the second binding.
             Scope scope = WorkContext.current().isEmpty() ? key.bind(this) : Nesting.enter(this, key.bind(this));
-            occupy(Thread.currentThread());
+            occupy(Thread.currentThread(), used);
             return () -> {
-                boolean wasInterrupted = leave();
+                occupy(null, null);
                 scope.close();
-                if (outermost && wasInterrupted) {
+                if (enclosing == null) {
                     // Work that took no notice of it must not leave it to what the thread does next.
-                    boolean unused = Thread.interrupted();
+                    used.endAndClear();
                 }
             };
         }
@@ -428,28 +435,24 @@ public final class Admissions {
             return thread;
         }
 
-        private synchronized void occupy(Thread occupant) {
+        private synchronized void occupy(@Nullable Thread occupant, @Nullable Interrupter ofOccupant) {
             thread = occupant;
+            interrupter = ofOccupant;
         }
 
-        /** Whether it was interrupted since it was bound. */
-        private synchronized boolean leave() {
-            boolean wasInterrupted = interrupter != null && interrupter.end();
-            thread = null;
-            interrupter = null;
-            return wasInterrupted;
+        private synchronized @Nullable Interrupter interrupterOfNested(long token) {
+            return isBoundHere() && !over && token == fencingToken ? interrupter : null;
         }
 
-        /** Only while the thread is surely at this work, so that no later work of it is hit. */
-        private synchronized String interrupt() {
-            if (thread != null) {
+        /** Adds the interrupter of its thread, if it has one, and describes the work. */
+        private synchronized String markInterrupted(Set<Interrupter> interrupters) {
+            if (interrupter != null) {
+                interrupters.add(interrupter);
                 threadInterrupted = true;
                 Running outer = outermost;
                 if (outer != null) {
                     outer.threadInterrupted = true;
                 }
-                interrupter = interrupter == null ? new Interrupter(thread) : interrupter;
-                interrupter.interrupt();
             }
             return name() + ", admitted with token " + fencingToken;
         }

@@ -5,9 +5,9 @@ package io.omnipaxos.leadership;
  * the node's event loop. {@code elected} and {@code revoked} strictly alternate. An exception from a listener is logged
  * and has no other effect.
  *
- * <p>A call that has run for the revoke timeout is interrupted if {@code revoked} waits for it, unless the same token resumes
- * within three seconds. If {@code elected} ignores the interrupt, {@code revoked} is called on another thread, and again after
- * {@code elected} has returned.
+ * <p>A call that has run for the revoke timeout is interrupted if {@code revoked} waits for it, unless interrupts on loss are
+ * disabled and the same token resumes within three seconds. If {@code elected} ignores the interrupt, {@code revoked} is called on
+ * another thread, and again after {@code elected} has returned.
  */
 public interface LeadershipListener {
 

@@ -15,8 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("try")
@@ -216,6 +220,109 @@ class AdmissionsTest {
             assertThat(file.closing).succeedsWithin(Duration.ofSeconds(30));
         } finally {
             file.recovered.complete(null);
+        }
+    }
+
+    @Test
+    void nestedWorkIsInterruptedOnce() throws InterruptedException {
+        lead(BALLOT, 7);
+        AtomicInteger interrupts = new AtomicInteger();
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        Runnable inner = () -> {
+            entered.complete(null);
+            release.join();
+        };
+        Thread worker = new Thread(() -> work(admissions, () -> work(admissions, inner))) {
+            @Override
+            public void interrupt() {
+                interrupts.incrementAndGet();
+                interrupted.complete(null);
+            }
+        };
+        worker.start();
+        entered.join();
+
+        assertThat(admissions.interruptRunning(BALLOT)).hasSize(2);
+        interrupted.join();
+        release.complete(null);
+        worker.join();
+
+        assertThat(interrupts).hasValue(1);
+    }
+
+    @Test
+    void anInterruptLastsUntilTheEndOfTheOutermostWorkThatItIsFor() {
+        lead(BALLOT, 7);
+        Admissions name = leading(20);
+
+        work(admissions, () -> {
+            work(name, () -> interruptThisThread(name));
+            assertThat(Thread.interrupted()).isFalse();
+            work(name, () -> work(admissions, () -> interruptThisThread(admissions)));
+            assertThat(Thread.currentThread().isInterrupted()).isTrue();
+        });
+        assertThat(Thread.interrupted()).isFalse();
+
+        Admission closed = admissions.admit();
+        try (Admission.Scope scope = closed.bind()) {
+            closed.close();
+            work(admissions, () -> interruptThisThread(admissions));
+        }
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void noInterruptWaitsForAnother() throws InterruptedException {
+        lead(BALLOT, 7);
+        CountDownLatch entered = new CountDownLatch(2);
+        CountDownLatch sent = new CountDownLatch(2);
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        AtomicBoolean awaitedAlone = new AtomicBoolean();
+        Runnable call = () -> {
+            entered.countDown();
+            release.join();
+        };
+        for (int i = 0; i < 2; i++) {
+            new Thread(() -> work(admissions, call)) {
+                @Override
+                public void interrupt() {
+                    sent.countDown();
+                    release.join();
+                }
+
+                @Override
+                public boolean isInterrupted() {
+                    try {
+                        awaitedAlone.compareAndSet(false, !sent.await(10, TimeUnit.SECONDS));
+                    } catch (InterruptedException unexpected) {
+                        throw new AssertionError(unexpected);
+                    }
+                    return true;
+                }
+            }.start();
+        }
+        entered.await();
+
+        admissions.interruptRunning(BALLOT);
+        sent.await();
+        release.complete(null);
+
+        assertThat(awaitedAlone).isFalse();
+    }
+
+    private static void work(Admissions of, Runnable call) {
+        try (Admission admission = of.admit();
+                Admission.Scope scope = admission.bind()) {
+            call.run();
+        }
+    }
+
+    private static void interruptThisThread(Admissions of) {
+        of.interruptRunning(BALLOT);
+        while (!Thread.currentThread().isInterrupted()) {
+            Thread.onSpinWait();
         }
     }
 

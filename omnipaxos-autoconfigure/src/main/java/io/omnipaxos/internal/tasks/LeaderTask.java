@@ -133,7 +133,7 @@ public final class LeaderTask {
                 running.endedOrStuck.complete(null);
             } else {
                 watch(running);
-                running.interrupter.interrupt();
+                running.interrupter.interruptInBackground();
             }
         }
     }
@@ -259,7 +259,7 @@ public final class LeaderTask {
             if (stopped.endedOrStuck.complete(null)) {
                 LOGGER.error("Leader task {} {}", id, TaskStatus.STUCK, new ThreadStack(stopped.thread));
             }
-            stopped.interrupter.interrupt();
+            stopped.interrupter.interruptInBackground();
         }
     }
 

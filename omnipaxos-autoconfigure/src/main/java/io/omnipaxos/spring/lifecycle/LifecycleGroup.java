@@ -62,6 +62,13 @@ final class LifecycleGroup implements LeadershipListener {
     private volatile @Nullable Activation activation;
 
     private volatile @Nullable Term elected;
+
+    /** The last term, until its revoked callback is called. */
+    private volatile @Nullable Term resumable;
+
+    /** Whether the tenure has resumed, and its elected callback is still waiting. */
+    private volatile boolean resumedEarly;
+
     private volatile long lastToken;
     private volatile CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
@@ -88,15 +95,28 @@ final class LifecycleGroup implements LeadershipListener {
     @OnLeaderElected
     @Override
     public void elected(Tenure tenure) {
-        Term term = CallbackQueue.currentTerm();
         lastToken = tenure.fencingToken();
+        resumedEarly = false;
+        follow(CallbackQueue.currentTerm());
+        reconcile(CallbackQueue::continueWith);
+    }
+
+    /** Stops and restarts the members without the callbacks, if an earlier callback delays those. */
+    private void follow(Term term) {
         elected = term;
+        resumable = term;
         term.onDelayedRevocation(() -> {
             if (term.equals(elected)) {
-                beginStop();
+                suspend();
             }
         });
-        reconcile(CallbackQueue::continueWith);
+        term.onDelayedResumption(next -> {
+            if (term.equals(resumable)) {
+                resumedEarly = true;
+                follow(next);
+                executor.execute(this::reconcile);
+            }
+        });
     }
 
     @Override
@@ -109,6 +129,11 @@ final class LifecycleGroup implements LeadershipListener {
     @OnLeaderRevoked
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void beginStop() {
+        resumable = null;
+        suspend();
+    }
+
+    private void suspend() {
         elected = null;
         stopping = CompletableFuture.runAsync(this::reconcile, executor);
     }
@@ -172,7 +197,7 @@ final class LifecycleGroup implements LeadershipListener {
     }
 
     private void stopAll(long token) {
-        BooleanSupplier resumed = () -> shouldRun() && lastToken == token;
+        BooleanSupplier resumed = () -> (shouldRun() && lastToken == token) || stillLeads(token);
         NavigableMap<Integer, List<MemberControl>> phases = members.stream()
                 .collect(Collectors.groupingBy(MemberControl::phase, TreeMap::new, Collectors.toList()));
         for (List<MemberControl> phase : phases.descendingMap().values()) {
@@ -184,6 +209,19 @@ final class LifecycleGroup implements LeadershipListener {
         while (members.stream().anyMatch(MemberControl::isStoppingLate) && QuietChecks.isHandingOver(leadership())) {
             LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
         }
+    }
+
+    /** A start on the callbacks' thread delays the elected callback that would report the resumption. */
+    private boolean stillLeads(long token) {
+        return resumable != null
+                && contextRunning.getAsBoolean()
+                && QuietChecks.isLeader(leadership())
+                && QuietChecks.get(() -> leadership().holdsLease(token));
+    }
+
+    private boolean waitsForEarlierPhase(MemberControl member) {
+        return resumedEarly
+                && members.stream().anyMatch(other -> other.phase() < member.phase() && other.isStoppingLate());
     }
 
     /** One period in which the members should run. */
@@ -199,7 +237,7 @@ final class LifecycleGroup implements LeadershipListener {
         }
 
         void check(MemberControl member) {
-            if (isCurrent()) {
+            if (isCurrent() && !waitsForEarlierPhase(member)) {
                 starting.lock();
                 try {
                     member.check(this::isCurrent);

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.node;
 
 import io.omnipaxos.internal.jdbc.ExhaustedPools;
 import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.text.Escapes;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.node.StepAsidePolicy.Check;
 import io.omnipaxos.spring.node.StepAsidePolicy.Decision;
@@ -139,7 +140,7 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
             if (wasHealthy && !policy.isHealthy()) {
                 LOG.warn(
                         "This node steps aside, and leads only if no healthy node can: {}",
-                        lastProblem == null ? "the health check does not return" : lastProblem);
+                        lastProblem == null ? "the health check does not return" : Escapes.printable(lastProblem));
             } else if (!wasHealthy && policy.isHealthy()) {
                 LOG.info("This node is healthy and a candidate again");
             } else if (!wasHealthy && decision == Decision.NO_CANDIDATE && next == Decision.CANDIDATE) {

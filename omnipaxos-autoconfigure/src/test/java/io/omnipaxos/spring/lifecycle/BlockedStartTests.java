@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.node.ComponentProblem;
+import io.omnipaxos.internal.tenure.ManualCallbacks;
+import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.spring.FakeLeadership;
 import java.time.Duration;
@@ -97,6 +99,60 @@ class BlockedStartTests {
 
         CompletableFuture<Void> unused = control.stop(() -> false);
         await().untilTrue(interrupted);
+    }
+
+    @Test
+    void membersFollowEachSuspensionWhileAnElectedCallbackRuns() {
+        LifecycleGroup group = new LifecycleGroup(FakeLeadership::new, () -> true, threads);
+        group.add(member("poller", 1, polls, () -> {}));
+        ManualCallbacks callbacks = new ManualCallbacks();
+        callbacks.add(group);
+        callbacks.add(new LeadershipListener() {
+            @Override
+            public void elected(Tenure tenure) {
+                connect();
+            }
+        });
+        callbacks.elect(TENURE);
+        connecting.join();
+
+        for (int pause = 0; pause < 2; pause++) {
+            await().untilTrue(polls);
+            callbacks.suspend();
+            callbacks.tick(1);
+            await().untilFalse(polls);
+            callbacks.elect(TENURE);
+            callbacks.tick(10);
+        }
+
+        await().untilTrue(polls);
+        callbacks.suspend();
+    }
+
+    @Test
+    void aResumptionStartsOnlyThePhasesUpToAStartThatIsStillRunning() {
+        AtomicBoolean consumes = new AtomicBoolean();
+        LifecycleGroup group = new LifecycleGroup(FakeLeadership::new, () -> true, threads);
+        group.add(member("poller", 1, polls, () -> {}));
+        group.add(member("feed", 2, feeds, this::connect));
+        group.add(member("consumer", 3, consumes, () -> {}));
+        ManualCallbacks callbacks = new ManualCallbacks();
+        callbacks.add(group);
+        callbacks.elect(TENURE);
+        connecting.join();
+        callbacks.suspend();
+        callbacks.tick(1);
+        await().untilFalse(polls);
+
+        callbacks.elect(TENURE);
+        callbacks.tick(10);
+        await().untilTrue(polls);
+        group.reconcile();
+        assertThat(consumes).isFalse();
+
+        connected.complete(null);
+        await().untilTrue(consumes);
+        callbacks.suspend();
     }
 
     private void connect() {

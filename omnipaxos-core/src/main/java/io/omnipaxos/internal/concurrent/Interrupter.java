@@ -1,5 +1,8 @@
 package io.omnipaxos.internal.concurrent;
 
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -24,16 +27,55 @@ public final class Interrupter {
 
     /** Returns once the target's interrupt status is set, or after 100 ms. Does not wait for its channel to close. */
     public void interrupt() {
-        Thread sender = new Thread(null, this::deliver, "omnipaxos-interrupt", 0, false);
+        interruptAll(List.of(this));
+    }
+
+    /** As {@link #interrupt()}, but does not wait. */
+    public void interruptInBackground() {
+        inBackground(this::deliver);
+    }
+
+    /** As {@link #interrupt()}, with 100 ms for all calls together. */
+    public static void interruptAll(Collection<Interrupter> calls) {
+        if (calls.isEmpty()) {
+            return;
+        }
+        List<Delivery> deliveries = calls.stream()
+                .map(call -> new Delivery(call, new CompletableFuture<>()))
+                .toList();
+        long start = System.nanoTime();
+        // The caller starts only one thread, because each start waits for the operating system's scheduler.
+        inBackground(() -> {
+            deliveries.stream().skip(1).forEach(Interrupter::inBackground);
+            deliveries.get(0).run();
+        });
+        for (Delivery delivery : deliveries) {
+            while (!delivery.hasArrived() && System.nanoTime() - start < MAX_WAIT_NANOS) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
+    }
+
+    private record Delivery(Interrupter call, CompletableFuture<Void> returned) implements Runnable {
+
+        @Override
+        public void run() {
+            call.deliver();
+            returned.complete(null);
+        }
+
+        boolean hasArrived() {
+            return returned.isDone() || call.target.isInterrupted();
+        }
+    }
+
+    private static void inBackground(Runnable action) {
+        Thread sender = new Thread(null, action, "omnipaxos-interrupt", 0, false);
         sender.setDaemon(true);
         try {
             sender.start();
         } catch (OutOfMemoryError noThread) {
-            deliver();
-        }
-        long start = System.nanoTime();
-        while (sender.isAlive() && !target.isInterrupted() && System.nanoTime() - start < MAX_WAIT_NANOS) {
-            LockSupport.parkNanos(POLL_NANOS);
+            action.run();
         }
     }
 

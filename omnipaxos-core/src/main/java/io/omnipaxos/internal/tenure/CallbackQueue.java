@@ -150,7 +150,7 @@ public final class CallbackQueue {
         executor.execute(() -> runUpTo(sequence, null));
     }
 
-    /** Records that the tenure of the earlier terms will not resume. */
+    /** Stops waiting for the tenure of the earlier terms to resume. */
     synchronized void endTenure() {
         enforcedSequence = lastSequence;
     }
@@ -334,11 +334,15 @@ public final class CallbackQueue {
         Call revocation = firstWaiting(Kind.REVOKED);
         Call election = firstWaiting(Kind.ELECTED);
         if (revocation != null && !call.is(Kind.REVOKED)) {
-            if (revocation.sequence <= enforcedSequence) {
-                revocation.term.revocationIsDelayed();
-            } else {
+            boolean enforced = revocation.sequence <= enforcedSequence;
+            if (enforced || !resumed) {
+                endedTerms().forEach(Term::revocationIsDelayed);
+            }
+            if (!enforced) {
                 if (resumed && call.ticks >= limitTicks) {
-                    endedTerms().forEach(ended -> ended.resumeAs(term));
+                    waiting.stream()
+                            .filter(next -> next.sequence > enforcedSequence && next.term.hasEnded())
+                            .forEach(next -> next.term.resumeAs(term));
                 }
                 // The receivers are still elected, so none of them misses the election that follows.
                 election = election != null && election.sequence < revocation.sequence ? election : null;

@@ -280,6 +280,7 @@ public final class LocalLeadership implements Leadership {
         LeadershipContext context = current.context();
         CompletableFuture<Void> unused = listeners.suspended(current.callbacks(), reason);
         if (context.settings().interruptsOnLoss() && (handover == null || !handover.released)) {
+            current.callbacks().endTenure();
             List<String> interrupted = admissions.interruptRunning(tenure.ballot());
             if (!interrupted.isEmpty()) {
                 log.interruptedOnLoss(context, interrupted);

@@ -31,7 +31,7 @@ public final class Term {
         CompletableFuture<Void> unused = ended.thenRun(action);
     }
 
-    /** Runs an action, which must not block, if the revoked callbacks wait for an earlier callback, and the tenure has not resumed in time. */
+    /** Runs an action, which must not block, if the revoked callbacks wait for an earlier callback, unless the tenure has already resumed. */
     public void onDelayedRevocation(Runnable action) {
         CompletableFuture<Void> unused = delayed.thenRun(action);
     }

@@ -21,8 +21,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,6 +113,42 @@ class BriefLapseTest {
         renew();
 
         assertThat(calls).containsExactly("elected 7");
+    }
+
+    @Test
+    void withInterruptsOnLossAResumptionDoesNotSpareAnOverdueCallback() {
+        NodeSettings settings =
+                NodeSettings.defaults("test", 1, new ClusterConfiguration(1, List.of(1L), Quorums.majority(1)));
+        LocalLeadership strict = new LocalLeadership("", now::get, node);
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        strict.addListener(new LeadershipListener() {
+            @Override
+            public void elected(Tenure tenure) {
+                while (!interrupted.isDone() && !Thread.interrupted()) {
+                    LockSupport.park();
+                }
+                interrupted.complete(null);
+            }
+        });
+        Executor threads = task -> new Thread(task).start();
+        strict.start(new LeadershipContext(
+                settings.toBuilder()
+                        .interruptsOnLoss(true)
+                        .revokeTimeout(Duration.ofSeconds(1))
+                        .build(),
+                node,
+                threads,
+                threads,
+                new NodeObserver() {},
+                (kind, event) -> {},
+                NodeDirectory.NONE,
+                () -> false));
+        strict.elected(TENURE);
+
+        strict.suspend("not renewed");
+        strict.elected(TENURE);
+
+        assertThat(interrupted).succeedsWithin(Duration.ofSeconds(15));
     }
 
     private void renew() {

@@ -217,9 +217,9 @@ class CallbackQueueTest {
             tick(LIMIT);
         }
 
-        assertThat(calls).isEmpty();
+        assertThat(calls).containsExactly("delayed");
         release.complete(null);
-        expectOnly("-7", "+7", "-7", "+7");
+        expectOnly("delayed", "-7", "delayed", "+7", "-7", "+7");
     }
 
     @Test

@@ -192,7 +192,7 @@ public final class RunCall implements CallObserver, JobRun {
         synchronized (this) {
             barred = true;
             threads.forEach(thread -> interrupters.computeIfAbsent(thread, Interrupter::new));
-            interrupters.values().forEach(Interrupter::interrupt);
+            Interrupter.interruptAll(interrupters.values());
         }
         cancellation.complete(new CancellationException("the run of the job " + run.job() + " was stopped"));
     }
