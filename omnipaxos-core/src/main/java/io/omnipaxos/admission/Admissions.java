@@ -352,7 +352,10 @@ public final class Admissions {
 
         @Override
         public boolean needsExtendedLease(long token, long nowNanos) {
-            return dependsOnToken && fencingToken == token && nowNanos - admittedNanos - excludedNanos >= longAfterNanos && isAwaited();
+            return dependsOnToken
+                    && fencingToken == token
+                    && nowNanos - admittedNanos - excludedNanos >= longAfterNanos
+                    && isAwaited();
         }
 
         @Override

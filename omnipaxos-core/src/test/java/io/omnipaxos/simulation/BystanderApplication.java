@@ -253,7 +253,8 @@ final class BystanderApplication implements SimulatedApplication {
                 .thenCompose(open -> CompletableFuture.allOf(call.apply(open)))
                 .whenComplete((done, failure) -> {
                     run.failure = failure;
-                    process.after(failure == null ? computation : Duration.ZERO, () -> work(run, steps - 1, computation));
+                    process.after(
+                            failure == null ? computation : Duration.ZERO, () -> work(run, steps - 1, computation));
                 });
     }
 
