@@ -291,6 +291,10 @@ final class OwnLeadership {
             if (!before && current.isGranted()) {
                 // Followers learn whom to ask from it: no need to wait for the next heartbeat.
                 askEverybody(current);
+            } else if (current.isEnding() && !current.isGranted() && !current.isClosing()) {
+                // Its lease cannot resume, and new grants would only keep the cluster without a leader until the work
+                // has ended.
+                release(current.ballot(), 0, "the lease ended during a handover");
             }
         }
     }
@@ -382,6 +386,10 @@ final class OwnLeadership {
      * shorter log. Waits for at most two ticks.
      */
     void releaseSoon(Input.Release release) {
+        if (present != null && present.isClosing()) {
+            // The lease ended before the work did, so the stop-sign is appended already.
+            return;
+        }
         requestedRelease = release;
         releaseAtTick = parts.ticks() + 2;
         releaseIfDue();

@@ -174,6 +174,14 @@ final class BystanderApplication implements SimulatedApplication {
         return task != null && task.isIntact();
     }
 
+    boolean knowsLeader() {
+        return local().leader().isPresent();
+    }
+
+    boolean leads() {
+        return isDraining() ? isSparingRuns() && local().leaseRemaining().isPresent() : runsTask();
+    }
+
     boolean isDraining() {
         return local().isHandingOver();
     }

@@ -90,6 +90,8 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
     private Duration preferredStruckAt = Duration.ZERO;
     private Duration callsMayFailUntil = Duration.ZERO;
     private boolean handoverRequested;
+    private long struckLeader;
+    private long struckConfiguration;
     private long writes;
     private long finishedRuns;
 
@@ -125,12 +127,12 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         recover();
         for (int event = 0; event < EVENTS; event++) {
             pass(timeouts(random.nextDouble(8)));
-            await("a leader without a handover", () -> leader() != 0);
+            await("a leader", () -> leader() != 0);
             if (random.nextBoolean()) {
                 // Just before or after the next run of the short job.
                 await("a short run", () -> runsOf(leader()).stream().anyMatch(run -> run.job == Job.SHORT));
                 pass(timeouts(random.nextDouble(1.7, 2.2)));
-                await("a leader without a handover", () -> leader() != 0);
+                await("a leader", () -> leader() != 0);
             }
             strike(Event.values()[random.nextInt(Event.values().length)]);
             recover();
@@ -147,7 +149,10 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         long leader = leader();
         List<Long> followers =
                 applications.keySet().stream().filter(pid -> pid != leader).toList();
-        long follower = followers.get(random.nextInt(followers.size()));
+        List<Long> voters = followers.stream().filter(this::votes).toList();
+        long follower = voters.get(random.nextInt(voters.size()));
+        struckLeader = leader;
+        struckConfiguration = simulation.newestConfiguration();
         long victim = random.nextInt(3) == 0 ? follower : leader;
         Duration length = timeouts(random.nextDouble(0.4, random.nextBoolean() ? 7 : 20));
         story.add(simulation.now().toMillis() + " ms: " + event + " for " + length.toMillis() + " ms, with leader "
@@ -158,7 +163,9 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
                 pass(length);
             }
             case FREEZE -> {
-                boolean survives = length.compareTo(SURVIVED_PAUSE) <= 0;
+                // A lease that lapses during a handover does not resume.
+                boolean survives = length.compareTo(SURVIVED_PAUSE) <= 0
+                        && !applications.get(victim).isDraining();
                 runsOf(victim).forEach(run -> run.mustKeepToken = survives && isExtended(run));
                 fail(victim, ActionKind.PAUSE);
                 pass(length);
@@ -257,8 +264,14 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         await(
                 "the recovery",
                 () -> leader() != 0
-                        && (simulation.allMembersVote() || (size == 5 && voters() == 4))
-                        && applications.values().stream().allMatch(node -> node.holdsLock() && node.holdsName())
+                        && (simulation.allMembersVote()
+                                || (size == 5
+                                        && applications.keySet().stream()
+                                                        .filter(this::votes)
+                                                        .count()
+                                                == 4))
+                        && applications.values().stream()
+                                .allMatch(node -> node.holdsLock() && node.holdsName() && node.knowsLeader())
                         && victims.stream().allMatch(pid -> runsOf(pid).stream().allMatch(this::isUnharmed)));
         applications.forEach((pid, application) -> revocations.put(pid, application.revocations()));
         victims.clear();
@@ -273,6 +286,7 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         while (simulation.now().compareTo(end) < 0) {
             simulation.run(SAMPLE);
             allowForAContestedElection();
+            allowForTwoElections();
             applications.keySet().stream().filter(this::isRunning).forEach(this::check);
             checkProgress();
         }
@@ -313,8 +327,7 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
 
     /** A node that has not regained its vote receives no heartbeats, so its calls do not wait for a leader with an extended lease. */
     private boolean mayFailCalls(long pid) {
-        return simulation.now().compareTo(callsMayFailUntil) <= 0
-                || simulation.node(pid).node().status().withoutVote() != null;
+        return simulation.now().compareTo(callsMayFailUntil) <= 0 || !votes(pid);
     }
 
     private void checkProgress() {
@@ -363,6 +376,14 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         }
     }
 
+    /** A leader that fails with a readmission in its log leaves two elections, one in each configuration. A session allows for one. */
+    private void allowForTwoElections() {
+        if (victims.contains(struckLeader) && leader() == 0 && simulation.newestConfiguration() > struckConfiguration) {
+            victims.addAll(applications.keySet());
+            allowedStandstill = FAILOVER_IN_A_LONG_RUN.plus(FAILOVER);
+        }
+    }
+
     private void tolerate(KnownDefect defect) {
         require(tolerated.contains(defect), defect.name());
     }
@@ -385,20 +406,17 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         return simulation.node(pid).isUp() && !simulation.node(pid).isPaused();
     }
 
-    /** Returns the pid of the node that admits work, or 0. */
+    /** Returns the pid of the node that admits work, or that drains for a failback or a readmission, or 0. */
     private long leader() {
         return applications.keySet().stream()
-                .filter(pid -> isRunning(pid)
-                        && applications.get(pid).runsTask()
-                        && !applications.get(pid).isDraining())
+                .filter(pid -> isRunning(pid) && applications.get(pid).leads())
                 .findAny()
                 .orElse(0L);
     }
 
-    private long voters() {
-        return simulation.nodes().stream()
-                .filter(node -> node.isUp() && node.node().status().withoutVote() == null)
-                .count();
+    private boolean votes(long pid) {
+        return simulation.node(pid).isUp()
+                && simulation.node(pid).node().status().withoutVote() == null;
     }
 
     private List<Run> runsOf(long pid) {

@@ -209,6 +209,20 @@ class ExtendedLeaseTest {
         assertThat(cluster.events).noneMatch(event -> event.matches(candidate + " name-. revoked"));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {2700, 3300})
+    void line10_leaderWhoseLeaseLapsesInAHandoverDoesNotHoldUpItsSuccessor(long pauseMillis) {
+        fencedRun();
+        cluster.perform(ActionKind.TRANSFER, leader.pid(), followers.get(0));
+        simulation.run(timeouts(1));
+
+        cluster.perform(ActionKind.PAUSE, leader.pid());
+        simulation.run(Duration.ofMillis(pauseMillis));
+        cluster.perform(ActionKind.RESUME, leader.pid());
+
+        assertThat(Clusters.runUntilLeader(simulation, 2)).isNotSameAs(leader);
+    }
+
     @Test
     void readOfAFollowerOutlastsALeaderThatRestartsDuringItsExtendedLease() {
         fencedRun();

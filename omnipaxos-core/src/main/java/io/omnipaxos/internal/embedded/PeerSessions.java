@@ -9,6 +9,7 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.runtime.FeatureLevels;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.SessionExpiry;
+import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.SessionAges;
@@ -80,9 +81,7 @@ final class PeerSessions implements SessionLog {
     private final long owner;
 
     private @Nullable Renewing renewing;
-
-    /** Receives the renewals until another leader is known, because it may keep its lease after this node has promised a rival. */
-    private long lastLeader;
+    private @Nullable Long unconfirmedSinceNanos;
 
     // the leader's
     private SessionTimers timers = new SessionTimers(0, 0, 0);
@@ -174,11 +173,25 @@ final class PeerSessions implements SessionLog {
             ClockReading now = host.now();
             // A node whose state machine hangs would never see the names and locks that it is given.
             if (!stalled.getAsBoolean()) {
-                send(
-                        lastLeader == 0 || admissions.heldLease() != null ? settings.pid() : lastLeader,
-                        new SessionRenewal(session.id(), now.nanos(), now.wallMillis(), false));
+                SessionRenewal renewal = new SessionRenewal(session.id(), now.nanos(), now.wallMillis(), false);
+                renewalTargets(now.nanos()).forEach(pid -> send(pid, renewal));
             }
         });
+    }
+
+    /**
+     * Asks all members once the known leader has not responded for an election timeout. Another node may hold the lease although this
+     * one has promised its rival, or has no vote and therefore receives no heartbeats.
+     */
+    private List<Long> renewalTargets(long nowNanos) {
+        long since = unconfirmedSinceNanos == null ? nowNanos : unconfirmedSinceNanos;
+        unconfirmedSinceNanos = since;
+        Leader leader = view.leader();
+        if (admissions.heldLease() == null
+                && nowNanos - since >= settings.electionTimeout().toNanos()) {
+            return view.configuration().nodes();
+        }
+        return List.of(leader == null || admissions.heldLease() != null ? settings.pid() : leader.pid());
     }
 
     @Override
@@ -237,6 +250,7 @@ final class PeerSessions implements SessionLog {
         } else if (own != null && own.session().id() == message.session()) {
             long heldNanos = new LeaseTerms(own.session().durationNanos(), settings.maxClockDrift()).heldNanos();
             ClockReading sentAt = new ClockReading(message.sentNanos(), message.sentMillis());
+            unconfirmedSinceNanos = null;
             own.confirmed().accept(new Lease(Ballot.NONE, message.session(), sentAt, heldNanos));
         }
     }
@@ -289,7 +303,6 @@ final class PeerSessions implements SessionLog {
 
     /** Passes the timers of this node's last leadership on to a later leader. */
     void leaderKnown(Ballot leader) {
-        lastLeader = leader.pid();
         if (!ledBallot.isNone() && leader.isAbove(ledBallot)) {
             passTimersTo(leader.pid());
         }
