@@ -243,7 +243,10 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         pids.forEach(pid -> perform(ActionKind.STALL_DISK, pid, length.toMillis()));
         Duration end = simulation.now().plus(length);
         while (simulation.now().compareTo(end) < 0) {
-            if (!handoverRequested && applications.values().stream().anyMatch(BystanderApplication::isDraining)) {
+            // The drain of a readmission can begin and end between two samples.
+            boolean changing = applications.values().stream().anyMatch(BystanderApplication::isDraining)
+                    || (leader() == 0 && !simulation.allMembersVote());
+            if (changing && !handoverRequested) {
                 tolerate(KnownDefect.CHANGE_WAITS_FOR_A_STALLED_DISK);
                 allowedStandstill = length.plus(FAILOVER);
                 callsMayFailUntil = end.plus(FAILOVER);
