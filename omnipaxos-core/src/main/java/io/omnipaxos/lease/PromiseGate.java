@@ -42,6 +42,9 @@ public final class PromiseGate {
     /** The leader of this ballot has given up its lease for good: no grant to it stands in the way any more. */
     public void release(Ballot ballot) {
         released = Ballot.max(released, ballot);
+        // Only the highest release is remembered, so a later one would bring these back.
+        granted = granted.equals(ballot) ? Ballot.NONE : granted;
+        awaited = awaited.equals(ballot) ? Ballot.NONE : awaited;
     }
 
     /** The highest ballot whose leader is known to have given up its lease, {@link Ballot#NONE} if none is. */

@@ -104,6 +104,17 @@ class PromiseGateTest {
     }
 
     @Test
+    void line8_aLaterReleaseDoesNotCloseItAgain() {
+        gate.awaitGrantsBefore(LED, 900);
+        gate.grant(LED, 500);
+
+        gate.release(LED);
+        gate.release(NEXT);
+
+        assertThat(gate.isOpen(1)).isTrue();
+    }
+
+    @Test
     void aReleaseOfAnotherBallotOpensNothing() {
         gate.grant(NEXT, 500);
 
