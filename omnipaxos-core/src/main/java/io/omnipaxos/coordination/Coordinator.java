@@ -76,6 +76,11 @@ public final class Coordinator implements SessionService {
         this.locks = new Locks(this, settings, new LockLimit(settings.maxLocks(), maxLockBytes), monitor, fences);
     }
 
+    /** Returns the settings with which this coordinator was created. */
+    public CoordinationSettings settings() {
+        return settings;
+    }
+
     public Leaderships leaderships() {
         return leaderships;
     }

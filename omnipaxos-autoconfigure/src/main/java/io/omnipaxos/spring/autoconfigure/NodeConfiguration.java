@@ -12,6 +12,7 @@ import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.OmniPaxosNode;
+import io.omnipaxos.node.SessionService;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.json.Json;
@@ -139,11 +140,13 @@ class NodeConfiguration {
                 ? DerivedSettings.maxLease(omniPaxosDerivedSettings.properties(), omniPaxosNodeSettings)
                 : Duration.ZERO;
         Supplier<NodeFactory.Maker> makers = () -> {
+            Services services = omniPaxosServices.forStart();
             NodeOptions options = new NodeOptions(
                     maxLease,
-                    omniPaxosDerivedSettings.mode().sessionDuration(),
+                    SessionService.of(services) instanceof Coordinator coordinator
+                            ? coordinator.settings().sessionDuration()
+                            : null,
                     peers(omniPaxosNodeSettings, omniPaxosConnectionDetails, omniPaxosDerivedSettings));
-            Services services = omniPaxosServices.forStart();
             List<NodeObserver> allObservers = observers.orderedStream().toList();
             return (settings, storage, transport) -> new OmniPaxosNode(
                     settings,

@@ -3,12 +3,15 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.coordination.CoordinationSettings;
+import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.storage.memory.MemoryStorage;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -75,6 +78,16 @@ class ExtendedLeaseTests {
     void aCustomStorageMayHaveTheNameOfTheBuiltInOne() {
         duringARun(
                 application.withBean(Fenced.class).withUserConfiguration(StorageWithTheSameName.class),
+                ExtendedLeaseTests::assertNoExtension);
+    }
+
+    @Test
+    void aCustomCoordinatorWithAShortSessionKeepsTheFastFailover() {
+        CoordinationSettings settings =
+                new CoordinationSettings(Duration.ofSeconds(1), Duration.ZERO, 256, 10, 10, 10, Map.of());
+
+        duringARun(
+                application.withBean(Fenced.class).withBean(Coordinator.class, () -> new Coordinator(settings)),
                 ExtendedLeaseTests::assertNoExtension);
     }
 
