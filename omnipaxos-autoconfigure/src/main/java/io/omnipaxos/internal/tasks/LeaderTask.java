@@ -174,6 +174,9 @@ public final class LeaderTask {
         } catch (Throwable thrown) {
             failure = thrown;
         }
+        // Some log appenders fail on an interrupted thread.
+        boolean unused = current.interrupter.end();
+        unused = Thread.interrupted();
         boolean refused = !current.begun.isDone() && (failure == null || failure instanceof NotLeaderException);
         // After a pause, the method can notice the loss of the lease before the node reports it.
         finish(current, failure, !refused && QuietChecks.isLeader(leadership));
@@ -185,9 +188,6 @@ public final class LeaderTask {
 
     private synchronized void finish(Attempt ended, @Nullable Throwable failure, boolean leads) {
         attempt = null;
-        // Some log appenders fail on an interrupted thread.
-        boolean unused = ended.interrupter.end();
-        unused = Thread.interrupted();
         if (ended.stopped) {
             launch();
         } else if (leads) {

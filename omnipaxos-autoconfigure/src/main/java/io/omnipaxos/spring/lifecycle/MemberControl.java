@@ -70,13 +70,13 @@ final class MemberControl {
         } catch (RuntimeException failure) {
             LOGGER.debug("Failed to check {}", supervision.member().description(), failure);
         } finally {
+            current.interrupter.endAndClear();
             finish(current);
         }
     }
 
     private synchronized void finish(Check current) {
         check = null;
-        current.interrupter.endAndClear();
         current.returned.complete(null);
     }
 

@@ -87,7 +87,8 @@ public final class Interrupter {
     }
 
     /**
-     * Called by the target when its call has returned, so that no interrupt reaches its next work.
+     * Called by the target when its call has returned, so that no interrupt reaches its next work. It waits for an interrupt that is
+     * still closing a channel, so the caller must hold no lock that a timer or the node needs.
      *
      * @return whether the call was interrupted
      */

@@ -31,6 +31,8 @@ public final class CallbackQueue {
 
     private static final Duration TICK = Duration.ofMillis(100);
     private static final int TICKS_PER_SECOND = 10;
+
+    /** Independent of the election timeout: a tenure resumes with the first renewal after a pause. */
     private static final int RESUMPTION_TICKS = 3 * TICKS_PER_SECOND;
 
     /** Not a thread of the node, because the callbacks of a node that has failed need the same bound. */
@@ -73,6 +75,7 @@ public final class CallbackQueue {
         private @Nullable Thread thread;
         private boolean postponed;
         private @Nullable Interrupter interrupter;
+        private boolean interrupted;
         private long ticks;
 
         /** The ticks for which it has delayed a revocation or an election while overdue. */
@@ -208,6 +211,7 @@ public final class CallbackQueue {
                 } catch (Throwable failure) {
                     log.listenerFailed(call.step.kind().name(), failure);
                 }
+                Objects.requireNonNull(call.interrupter).endAndClear();
                 call = finishAndBegin(call, sequence);
             }
         } finally {
@@ -240,6 +244,7 @@ public final class CallbackQueue {
                 ticking = true;
             }
             call.thread = Thread.currentThread();
+            call.interrupter = new Interrupter(call.thread);
             running = call;
         }
         return call;
@@ -291,8 +296,7 @@ public final class CallbackQueue {
     /** In one step, so that no other thread takes its turn in the middle of a notification. */
     private synchronized @Nullable Call finishAndBegin(Call call, long sequence) {
         release(call);
-        if (call.interrupter != null) {
-            call.interrupter.endAndClear();
+        if (call.interrupted) {
             lastInterrupted = call.step.description();
         } else if (Objects.equals(lastInterrupted, call.step.description())) {
             lastInterrupted = null;
@@ -357,8 +361,8 @@ public final class CallbackQueue {
         if (call.blockingTicks++ == 0 && revocation != null && !call.is(Kind.REVOKED)) {
             endedTerms().forEach(Term::cancel);
             log.callbackIsInterrupted(description);
-            call.interrupter = new Interrupter(thread);
-            call.interrupter.interrupt();
+            call.interrupted = true;
+            Objects.requireNonNull(call.interrupter).interrupt();
         } else if (call.blockingTicks > TICKS_PER_SECOND) {
             log.callbackIsAbandoned(description, thread);
             release(call);

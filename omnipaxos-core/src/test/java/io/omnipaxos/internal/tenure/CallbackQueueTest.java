@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -204,6 +205,34 @@ class CallbackQueueTest {
 
         assertThat(file.closing).succeedsWithin(Duration.ofSeconds(30));
         assertThat(queue.overdue()).containsExactly(new Overdue("+b", false));
+    }
+
+    /** Recent JDKs let the target continue while the interrupt closes its channel. */
+    @Test
+    void aCallbackThatReturnsDuringItsInterruptDoesNotStallTheTimer() throws InterruptedException {
+        Executor slowToInterrupt = task -> new Thread(task) {
+            @Override
+            public void interrupt() {
+                super.interrupt();
+                if (Thread.currentThread() != this) {
+                    release.join();
+                }
+            }
+        }.start();
+        CallbackQueue slow = new CallbackQueue(slowToInterrupt, ticks::add, Duration.ZERO, new LeadershipLog(""));
+        slow.add(List.of(step(Kind.ELECTED, "a", this::blockInterruptibly)));
+        expect("+a");
+        Thread caller = threads.iterator().next();
+        slow.endTerm(List.of(step(Kind.REVOKED, "a", () -> {})));
+        slow.endTenure();
+
+        tick(GRACE);
+        expect("interrupted");
+        while (caller.getState() != Thread.State.BLOCKED) {
+            Thread.onSpinWait();
+        }
+
+        assertThat(CompletableFuture.runAsync(() -> tick(1))).succeedsWithin(Duration.ofSeconds(10));
     }
 
     @Test

@@ -168,8 +168,7 @@ public final class KeyListing {
             return false;
         }
         current = null;
-        if (call.thread != null) {
-            call.interrupter = new Interrupter(call.thread);
+        if (call.interrupter != null) {
             call.interrupter.interrupt();
         }
         return true;
@@ -237,16 +236,18 @@ public final class KeyListing {
         public void run() {
             Throwable failure = null;
             String excess = null;
+            Interrupter own = new Interrupter(Thread.currentThread());
             try {
-                if (proceeds(false)) {
+                if (proceeds(own, false)) {
                     List<ListedKey> keys = job.keys().get();
-                    if (proceeds(true)) {
+                    if (proceeds(own, true)) {
                         excess = target.apply(keys, began);
                     }
                 }
             } catch (Throwable thrown) {
                 failure = thrown;
             }
+            own.endAndClear();
             boolean succeeded = end(failure, excess);
             ended.complete(null);
             if (succeeded) {
@@ -254,9 +255,10 @@ public final class KeyListing {
             }
         }
 
-        private boolean proceeds(boolean afterSupplier) {
+        private boolean proceeds(Interrupter own, boolean afterSupplier) {
             synchronized (KeyListing.this) {
                 thread = Thread.currentThread();
+                interrupter = own;
                 returned = afterSupplier;
                 return equals(current);
             }
@@ -266,9 +268,6 @@ public final class KeyListing {
             long now = job.clock().millis();
             synchronized (KeyListing.this) {
                 unfinished.remove(this);
-                if (interrupter != null) {
-                    interrupter.endAndClear();
-                }
                 if (!equals(current)) {
                     return false;
                 }

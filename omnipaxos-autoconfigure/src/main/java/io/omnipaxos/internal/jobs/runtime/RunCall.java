@@ -151,16 +151,17 @@ public final class RunCall implements CallObserver, JobRun {
 
     private void leave(@Nullable Throwable thrown, boolean scheduler) {
         Thread thread = Thread.currentThread();
+        Interrupter interrupter;
         synchronized (this) {
             threads.remove(thread);
-            Interrupter interrupter = interrupters.remove(thread);
-            if (interrupter != null) {
-                // Work that ignored or restored the interrupt must not leave it to the thread's next task.
-                interrupter.endAndClear();
-            }
+            interrupter = interrupters.remove(thread);
             onScheduler &= !scheduler;
             failure = thrown == null ? failure : thrown;
             lastActiveNanos = nanos.getAsLong();
+        }
+        if (interrupter != null) {
+            // Work that ignored or restored the interrupt must not leave it to the thread's next task.
+            interrupter.endAndClear();
         }
         listener.run();
     }
