@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -16,6 +17,7 @@ public final class Interrupter {
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final Thread target;
+    private final AtomicBoolean pending = new AtomicBoolean();
 
     // guarded by this
     private boolean ended;
@@ -30,9 +32,14 @@ public final class Interrupter {
         interruptAll(List.of(this));
     }
 
-    /** As {@link #interrupt()}, but does not wait. */
+    /** As {@link #interrupt()}, but does not wait. Has no effect while its previous interrupt is still blocked. */
     public void interruptInBackground() {
-        inBackground(this::deliver);
+        if (pending.compareAndSet(false, true)) {
+            inBackground(() -> {
+                deliver();
+                pending.set(false);
+            });
+        }
     }
 
     /** As {@link #interrupt()}, with 100 ms for all calls together. */

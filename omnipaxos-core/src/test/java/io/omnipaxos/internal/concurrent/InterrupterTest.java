@@ -18,6 +18,28 @@ class InterrupterTest {
     }
 
     @Test
+    void repeatingAnInterruptThatBlocksStartsNoFurtherThread() throws InterruptedException {
+        StalledChannel file = new StalledChannel();
+        Thread writer = new Thread(file::write);
+        writer.start();
+        file.writing.join();
+        Interrupter stalled = new Interrupter(writer);
+        ThreadGroup senders = new ThreadGroup("senders");
+        Thread timer = new Thread(senders, () -> {
+            stalled.interruptInBackground();
+            file.closing.join();
+            stalled.interruptInBackground();
+        });
+
+        timer.start();
+        timer.join();
+        int blocked = senders.activeCount();
+        file.recovered.complete(null);
+
+        assertThat(blocked).isOne();
+    }
+
+    @Test
     void theEndKeepsAnInterruptOfOtherCode() {
         Thread.currentThread().interrupt();
 
