@@ -31,6 +31,7 @@ final class LeadershipState {
     private boolean granted;
     private boolean ending;
     private boolean closing;
+    private long successor;
 
     /** @param leadershipIndex of its own entry, empty if it only brings the stop-sign that it found to its decision */
     LeadershipState(Ballot ballot, Parts parts, OptionalLong leadershipIndex) {
@@ -72,6 +73,11 @@ final class LeadershipState {
     /** Whether running work is being ended, so that the lease can be released. */
     boolean isEnding() {
         return ending;
+    }
+
+    /** Returns the node that is asked to take over when the running work has ended, or 0. */
+    long successor() {
+        return successor;
     }
 
     /** Whether all that is left to do is to have the stop-sign decided: nobody acts on this leadership any more. */
@@ -124,6 +130,7 @@ final class LeadershipState {
     /** Begins the end: asks for the release once running work has ended. */
     void end(long successor, String reason) {
         ending = true;
+        this.successor = successor;
         effects.notice(new Notice.Ending(ballot, successor, reason));
     }
 

@@ -292,10 +292,17 @@ final class OwnLeadership {
                 // Followers learn whom to ask from it: no need to wait for the next heartbeat.
                 askEverybody(current);
             } else if (current.isEnding() && !current.isGranted() && !current.isClosing()) {
-                // Its lease cannot resume, and new grants would only keep the cluster without a leader until the work
-                // has ended.
-                release(current.ballot(), 0, "the lease ended during a handover");
+                releaseAfterLapse(current);
             }
+        }
+    }
+
+    /** The lease cannot resume, and new grants would only keep the cluster without a leader until the work has ended. */
+    private void releaseAfterLapse(LeadershipState current) {
+        release(current.ballot(), current.successor(), "the lease ended during a handover");
+        if (!isReplaceable()) {
+            // The release may be lost in an outage, after which the followers wait for this node.
+            endCoolDown();
         }
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A leader's way to the next configuration: wait until the nodes that join have the log, end all work that relies on this
  * leadership, and only then append the stop-sign. So nobody can learn that the configuration is over, and lead in the next
- * one, while somebody still acts in this one.
+ * one, while somebody still holds a lease in this one. If the lease lapses during the drain, the stop-sign does not wait for the work.
  *
  * @see <a href="https://doi.org/10.1145/3552326.3587441">Ng, Haridi, Carbone: Omni-Paxos: Breaking the Barriers of
  *     Partial Connectivity, EuroSys 2023, section 6</a>

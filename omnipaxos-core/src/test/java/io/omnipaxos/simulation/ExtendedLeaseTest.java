@@ -324,6 +324,33 @@ class ExtendedLeaseTest {
         assertThat(run.isIntact()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void line10_leaseThatLapsesInAHandoverPassesToTheNamedSuccessor(int follower) {
+        drainTo(followers.get(follower));
+
+        cluster.perform(ActionKind.PAUSE, leader.pid());
+        simulation.run(timeouts(5.6));
+        cluster.perform(ActionKind.RESUME, leader.pid());
+
+        assertThat(Clusters.runUntilLeader(simulation, 1).pid()).isEqualTo(followers.get(follower));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2600, 3000, 3400})
+    void line10_outageThatLosesTheReleaseCostsNoName(long millis) {
+        drainTo(followers.get(0));
+        List<Map<String, Long>> names = namesOfFollowers();
+
+        followers.forEach(pid -> cluster.perform(ActionKind.ISOLATE, pid));
+        simulation.run(Duration.ofMillis(millis));
+        cluster.perform(ActionKind.HEAL);
+        simulation.run(timeouts(10));
+
+        assertThat(cluster.events).noneMatch(event -> event.contains("name") && event.endsWith("revoked"));
+        assertThat(namesOfFollowers()).isEqualTo(names);
+    }
+
     @Test
     void line14_leaderThatDoesNotReconnectIsReplaced() {
         fencedRun();
@@ -355,6 +382,12 @@ class ExtendedLeaseTest {
         followers.forEach(pid -> cluster.perform(ActionKind.ISOLATE, pid));
         simulation.run(timeouts(20));
         cluster.perform(ActionKind.MEND_BOTH, followers.get(0), followers.get(1));
+    }
+
+    private void drainTo(long successor) {
+        fencedRun();
+        cluster.perform(ActionKind.TRANSFER, leader.pid(), successor);
+        simulation.run(timeouts(1));
     }
 
     private LongRun fencedRun() {
