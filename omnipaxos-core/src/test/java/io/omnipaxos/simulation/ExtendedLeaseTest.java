@@ -212,9 +212,7 @@ class ExtendedLeaseTest {
     @ParameterizedTest
     @ValueSource(longs = {2700, 3300})
     void line10_leaderWhoseLeaseLapsesInAHandoverDoesNotHoldUpItsSuccessor(long pauseMillis) {
-        fencedRun();
-        cluster.perform(ActionKind.TRANSFER, leader.pid(), followers.get(0));
-        simulation.run(timeouts(1));
+        drainTo(followers.get(0));
 
         cluster.perform(ActionKind.PAUSE, leader.pid());
         simulation.run(Duration.ofMillis(pauseMillis));

@@ -105,9 +105,11 @@ public final class Interrupter {
     }
 
     /** As {@link #end()}, and clears the interrupt status if the call was interrupted. */
-    public void endAndClear() {
-        if (end()) {
+    public boolean endAndClear() {
+        boolean wasInterrupted = end();
+        if (wasInterrupted) {
             boolean unused = Thread.interrupted();
         }
+        return wasInterrupted;
     }
 }

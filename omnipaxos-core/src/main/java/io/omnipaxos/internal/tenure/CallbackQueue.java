@@ -75,7 +75,6 @@ public final class CallbackQueue {
         private @Nullable Thread thread;
         private boolean postponed;
         private @Nullable Interrupter interrupter;
-        private boolean interrupted;
         private long ticks;
 
         /** The ticks for which it has delayed a revocation or an election while overdue. */
@@ -211,8 +210,8 @@ public final class CallbackQueue {
                 } catch (Throwable failure) {
                     log.listenerFailed(call.step.kind().name(), failure);
                 }
-                Objects.requireNonNull(call.interrupter).endAndClear();
-                call = finishAndBegin(call, sequence);
+                boolean interrupted = Objects.requireNonNull(call.interrupter).endAndClear();
+                call = finishAndBegin(call, interrupted, sequence);
             }
         } finally {
             release(call);
@@ -294,9 +293,9 @@ public final class CallbackQueue {
     }
 
     /** In one step, so that no other thread takes its turn in the middle of a notification. */
-    private synchronized @Nullable Call finishAndBegin(Call call, long sequence) {
+    private synchronized @Nullable Call finishAndBegin(Call call, boolean interrupted, long sequence) {
         release(call);
-        if (call.interrupted) {
+        if (interrupted) {
             lastInterrupted = call.step.description();
         } else if (Objects.equals(lastInterrupted, call.step.description())) {
             lastInterrupted = null;
@@ -361,7 +360,6 @@ public final class CallbackQueue {
         if (call.blockingTicks++ == 0 && revocation != null && !call.is(Kind.REVOKED)) {
             endedTerms().forEach(Term::cancel);
             log.callbackIsInterrupted(description);
-            call.interrupted = true;
             Objects.requireNonNull(call.interrupter).interrupt();
         } else if (call.blockingTicks > TICKS_PER_SECOND) {
             log.callbackIsAbandoned(description, thread);
