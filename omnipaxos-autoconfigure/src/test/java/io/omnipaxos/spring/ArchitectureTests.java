@@ -48,6 +48,20 @@ class ArchitectureTests {
 
     private static final String JOBS = "io.omnipaxos.internal.jobs";
 
+    private static final String[] JOBS_FENCES_AND_SQL = {
+        JOBS + "..",
+        "io.omnipaxos.internal.fencing",
+        "io.omnipaxos.internal.jdbc",
+        "io.omnipaxos.internal.locks",
+        "io.omnipaxos.spring.database",
+        "io.omnipaxos.spring.jdbc",
+        "io.omnipaxos.spring.scheduling",
+        "java.sql",
+        "javax.sql",
+        "net.javacrumbs.shedlock..",
+        "org.springframework.jdbc.."
+    };
+
     /** The relocated HttpCore has cycles of its own. The jobs use the released values of the facades that they implement. */
     @ArchTest
     static final ArchRule packagesHaveNoCycles = slices().matching("io.omnipaxos.(**)")
@@ -116,6 +130,28 @@ class ArchitectureTests {
             .should()
             .bePublic();
 
+    /** The features extend the guards through {@code internal.guard} and {@code internal.transaction}. */
+    @ArchTest
+    static final ArchRule electionCodeKnowsNoJobFenceOrSql = noClasses()
+            .that()
+            .resideOutsideOfPackages(JOBS_FENCES_AND_SQL)
+            .and()
+            .resideOutsideOfPackages(
+                    "io.omnipaxos.internal.actions",
+                    "io.omnipaxos.internal.adapters",
+                    "io.omnipaxos.internal.aot",
+                    "io.omnipaxos.internal.dashboard",
+                    "io.omnipaxos.internal.diagnostics",
+                    "io.omnipaxos.internal.overview",
+                    "io.omnipaxos.spring.actuate",
+                    "io.omnipaxos.spring.autoconfigure",
+                    "io.omnipaxos.spring.metrics",
+                    "io.omnipaxos.spring.shedlock",
+                    "io.omnipaxos.spring.validation")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(JOBS_FENCES_AND_SQL);
+
     /** The failure analyzers describe the properties, and no class depends on them. */
     @ArchTest
     static final ArchRule onlyConfigurationKnowsEverything = noClasses()
@@ -145,6 +181,7 @@ class ArchitectureTests {
                     "io.omnipaxos.internal.jobs..",
                     "io.omnipaxos.internal.locks..",
                     "io.omnipaxos.internal.fencing..",
+                    "io.omnipaxos.internal.guard..",
                     "io.omnipaxos.internal.jdbc..",
                     "io.omnipaxos.internal.once..",
                     "io.omnipaxos.internal.timers..",

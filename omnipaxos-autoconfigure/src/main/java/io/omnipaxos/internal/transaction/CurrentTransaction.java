@@ -14,9 +14,6 @@ public final class CurrentTransaction {
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             CurrentTransaction.class.getClassLoader());
 
-    private static final boolean JDBC_PRESENT = ClassUtils.isPresent(
-            "org.springframework.jdbc.datasource.ConnectionHolder", CurrentTransaction.class.getClassLoader());
-
     private CurrentTransaction() {}
 
     public static boolean isActive() {
@@ -25,9 +22,7 @@ public final class CurrentTransaction {
 
     /** Makes the commit fail if the database would silently roll back instead. The message begins with {@code work}. */
     public static void failSilentRollback(String work) {
-        if (JDBC_PRESENT) {
-            beforeCommit(() -> AbortedTransactions.check(work));
-        }
+        CommitChecks.ALL.forEach(checks -> checks.failSilentRollback(work));
     }
 
     /** Runs the action before the commit of a writing transaction. Does nothing if there is none, or if it has committed. */

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.shedlock;
 
 import io.omnipaxos.internal.adapters.LockRequests;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
+import io.omnipaxos.internal.names.ReservedNames;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
@@ -33,7 +34,7 @@ import org.springframework.context.SmartLifecycle;
  */
 public final class OmniPaxosLockProvider implements ExtensibleLockProvider, SmartLifecycle {
 
-    private static final String KEY_PREFIX = "shedlock:";
+    private static final String KEY_PREFIX = ReservedNames.SHEDLOCK;
 
     /** A request carries its own limit. After a longer one, a second write moves the limit to count from the acquisition. */
     private static final Duration SLOW_REQUEST = Duration.ofMillis(100);

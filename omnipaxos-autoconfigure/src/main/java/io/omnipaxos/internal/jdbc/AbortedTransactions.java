@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.transaction;
+package io.omnipaxos.internal.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,7 +24,7 @@ public final class AbortedTransactions {
                 + " Catch the exception outside the transaction, or avoid it, for example with ON CONFLICT DO NOTHING";
     }
 
-    static void check(String work) {
+    public static void check(String work) {
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof ConnectionHolder holder && holder.getConnectionHandle() != null) {

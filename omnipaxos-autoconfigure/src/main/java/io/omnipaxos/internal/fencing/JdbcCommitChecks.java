@@ -1,0 +1,24 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.internal.jdbc.AbortedTransactions;
+import io.omnipaxos.internal.transaction.CommitChecks;
+import io.omnipaxos.internal.transaction.CurrentTransaction;
+import io.omnipaxos.lock.FencedLock;
+import java.util.List;
+
+/** The checks of JDBC transactions. Loads without Spring JDBC, and then checks nothing. */
+final class JdbcCommitChecks implements CommitChecks {
+
+    @Override
+    public boolean verifiesAtCommit(FencedLock lock) {
+        List<FencedTransaction> open = Fencing.JDBC_PRESENT ? ManagerListener.open() : List.of();
+        return !open.isEmpty() && open.get(open.size() - 1).verifiesAtCommit(lock);
+    }
+
+    @Override
+    public void failSilentRollback(String work) {
+        if (Fencing.JDBC_PRESENT) {
+            CurrentTransaction.beforeCommit(() -> AbortedTransactions.check(work));
+        }
+    }
+}
