@@ -36,6 +36,7 @@
     </scm>
 
     <modules>
+        <module>integration-tests/fixtures</module>
         <module>omnipaxos-core</module>
         <module>omnipaxos-storage-contract</module>
         <module>omnipaxos-transport-http</module>
@@ -110,6 +111,8 @@
         <maven-surefire-plugin.version>3.5.5</maven-surefire-plugin.version>
         <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
 
+        <!-- A module whose test classes other modules use sets this to «package». -->
+        <test-jar.phase>none</test-jar.phase>
         <!-- Tests by their tags: the long ones are left to the profile of that name. -->
         <tests.tags/>
         <tests.other-tags>long</tests.other-tags>
@@ -177,6 +180,11 @@
             <dependency>
                 <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-spring-boot-starter-test</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
+                <artifactId>fixtures</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
@@ -423,6 +431,29 @@
             </plugin>
 
             <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>test-jar</id>
+                        <phase>${test-jar.phase}</phase>
+                        <goals>
+                            <goal>test-jar</goal>
+                        </goals>
+                        <configuration>
+                            <archive combine.self="override"/>
+                            <!-- Resources would configure the tests of the other module. -->
+                            <includes>
+                                <include>**/*.class</include>
+                            </includes>
+                            <!-- Maven resolves this jar also where it compiles no tests. It is then empty. -->
+                            <skip>false</skip>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+
+            <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>flatten-maven-plugin</artifactId>
                 <version>${flatten-maven-plugin.version}</version>
@@ -553,38 +584,6 @@
         </profile>
 
         <profile>
-            <!-- The extension that lengthens Awaitility's default timeout, for each module that registers it. -->
-            <id>patience-sources</id>
-            <activation>
-                <file>
-                    <exists>${basedir}/src/test/resources/META-INF/services/org.junit.jupiter.api.extension.Extension</exists>
-                </file>
-            </activation>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>build-helper-maven-plugin</artifactId>
-                        <version>${build-helper-maven-plugin.version}</version>
-                        <executions>
-                            <execution>
-                                <id>patience-sources</id>
-                                <goals>
-                                    <goal>add-test-source</goal>
-                                </goals>
-                                <configuration>
-                                    <sources>
-                                        <source>${maven.multiModuleProjectDirectory}/omnipaxos-transport-http/src/patience/java</source>
-                                    </sources>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-
-        <profile>
             <!--
             Builds without tests and code checks; sample-app then starts the demo. The steps are unbound rather than skipped,
             so that Maven does not download their libraries.
@@ -634,6 +633,16 @@
                         <executions>
                             <execution>
                                 <id>default-test</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-jar-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>test-jar</id>
                                 <phase>none</phase>
                             </execution>
                         </executions>
@@ -688,8 +697,8 @@
                                     <!-- Keeps the first word of the value if the module matches, and otherwise the last. -->
                                     <name>skipTests</name>
                                     <value>false ${project.artifactId} true</value>
-                                    <regex>^(false) (?:${tests.modules}) true$|^.* (true)$</regex>
-                                    <replacement>$1$2</replacement>
+                                    <regex>\s(?:${tests.modules})\strue$|^false\s(?!(?:${tests.modules})\s)\S+\s</regex>
+                                    <replacement/>
                                 </configuration>
                             </execution>
                         </executions>
@@ -896,7 +905,7 @@
                         <artifactId>maven-deploy-plugin</artifactId>
                         <configuration>
                             <!-- Takes precedence over any repository in the user's settings, so nothing is uploaded. -->
-                            <altReleaseDeploymentRepository>bundle-staging::${project.baseUri}../target/staging</altReleaseDeploymentRepository>
+                            <altReleaseDeploymentRepository>bundle-staging::file:${maven.multiModuleProjectDirectory}/target/staging</altReleaseDeploymentRepository>
                             <deployAtEnd>false</deployAtEnd>
                         </configuration>
                     </plugin>

@@ -22,6 +22,7 @@
         compiler would take longer than the simulations of a build.
         -->
         <tests.compiler>-XX:MaxInlineLevel=6 -XX:FreqInlineSize=60 -XX:InlineSmallCode=800</tests.compiler>
+        <test-jar.phase>package</test-jar.phase>
     </properties>
 
     <dependencies>
@@ -54,6 +55,11 @@
             <artifactId>logback-classic</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -66,27 +72,5 @@
                 <directory>${license.directory}</directory>
             </resource>
         </resources>
-        <plugins>
-            <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>build-helper-maven-plugin</artifactId>
-                <version>${build-helper-maven-plugin.version}</version>
-                <executions>
-                    <execution>
-                        <!-- The storage contract, whose module depends on this one, and fixtures that other modules share. -->
-                        <id>storage-contract</id>
-                        <goals>
-                            <goal>add-test-source</goal>
-                        </goals>
-                        <configuration>
-                            <sources>
-                                <source>../omnipaxos-storage-contract/src/main/java</source>
-                                <source>src/fixtures/java</source>
-                            </sources>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
     </build>
 </project>

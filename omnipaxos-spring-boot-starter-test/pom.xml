@@ -89,29 +89,18 @@
             <version>2.3.1</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <!-- The contract of all leaderships. -->
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>omnipaxos-core</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>build-helper-maven-plugin</artifactId>
-                <version>${build-helper-maven-plugin.version}</version>
-                <executions>
-                    <execution>
-                        <!-- The contract of all leaderships. -->
-                        <id>fixtures</id>
-                        <goals>
-                            <goal>add-test-source</goal>
-                        </goals>
-                        <configuration>
-                            <sources>
-                                <source>../omnipaxos-core/src/fixtures/java</source>
-                            </sources>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
 </project>

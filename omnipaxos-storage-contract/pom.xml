@@ -17,6 +17,7 @@
     <properties>
         <unpublished>false</unpublished>
         <automatic-module-name>io.omnipaxos.storage.contract</automatic-module-name>
+        <tests.processes>${tests.processes.small-module}</tests.processes>
     </properties>
 
     <dependencies>
@@ -31,6 +32,24 @@
         <dependency>
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <!-- The built-in storages are tested here, because the core cannot depend on this module. -->
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>omnipaxos-core</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>ch.qos.logback</groupId>
+            <artifactId>logback-classic</artifactId>
+            <scope>test</scope>
         </dependency>
     </dependencies>
 </project>

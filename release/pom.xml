@@ -41,6 +41,11 @@
             <artifactId>assertj-core</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -72,39 +72,56 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
         <plugins>
             <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>build-helper-maven-plugin</artifactId>
-                <version>${build-helper-maven-plugin.version}</version>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <version>${maven-dependency-plugin.version}</version>
                 <executions>
                     <execution>
-                        <id>fixtures</id>
+                        <!-- The libraries that only release 0.1.0 needs, for the tests that start its nodes. -->
+                        <id>released-libraries</id>
+                        <phase>generate-test-resources</phase>
                         <goals>
-                            <goal>add-test-source</goal>
+                            <goal>copy</goal>
                         </goals>
                         <configuration>
-                            <sources>
-                                <source>../omnipaxos-autoconfigure/src/fixtures/java</source>
-                            </sources>
+                            <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>org.apache.httpcomponents.client5</groupId>
+                                    <artifactId>httpclient5</artifactId>
+                                    <version>5.6.1</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.httpcomponents.core5</groupId>
+                                    <artifactId>httpcore5</artifactId>
+                                    <version>5.4.2</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.apache.httpcomponents.core5</groupId>
+                                    <artifactId>httpcore5-h2</artifactId>
+                                    <version>5.4.2</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>tools.jackson.dataformat</groupId>
+                                    <artifactId>jackson-dataformat-cbor</artifactId>
+                                    <version>3.1.4</version>
+                                </artifactItem>
+                            </artifactItems>
                         </configuration>
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <testExcludes>
-                        <!-- The sample's tests start no database server. -->
-                        <testExclude>io/omnipaxos/fixtures/*Server.java</testExclude>
-                        <testExclude>io/omnipaxos/fixtures/PgBouncer.java</testExclude>
-                    </testExcludes>
-                </configuration>
-            </plugin>
+
             <plugin>
                 <groupId>org.springframework.boot</groupId>
                 <artifactId>spring-boot-maven-plugin</artifactId>

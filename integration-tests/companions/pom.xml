@@ -263,41 +263,15 @@
             <artifactId>jackson-dataformat-cbor</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
         <plugins>
-            <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>build-helper-maven-plugin</artifactId>
-                <version>${build-helper-maven-plugin.version}</version>
-                <executions>
-                    <execution>
-                        <id>fixtures</id>
-                        <goals>
-                            <goal>add-test-source</goal>
-                        </goals>
-                        <configuration>
-                            <sources>
-                                <source>../../omnipaxos-transport-http/src/fixtures/java</source>
-                                <source>../../omnipaxos-autoconfigure/src/fixtures/java</source>
-                            </sources>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <testIncludes>
-                        <testInclude>com/example/**</testInclude>
-                        <testInclude>io/omnipaxos/companions/**</testInclude>
-                        <testInclude>io/omnipaxos/fixtures/**</testInclude>
-                        <testInclude>io/omnipaxos/spring/FreePorts.java</testInclude>
-                    </testIncludes>
-                </configuration>
-            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>

@@ -88,5 +88,10 @@
             <artifactId>curator-test</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>

@@ -58,6 +58,11 @@
             <artifactId>kotlinx-coroutines-reactor</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -14,6 +14,9 @@
                 <!-- Leaves out maven-metadata.xml, which the receiving repository maintains. -->
                 <include>io/omnipaxos/*/${project.version}/*</include>
             </includes>
+            <excludes>
+                <exclude>**/*-tests.jar*</exclude>
+            </excludes>
         </fileSet>
     </fileSets>
 </assembly>

@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -23,6 +24,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.omnipaxos.admission.Admissions;
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.util.HashMap;
@@ -38,7 +40,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** The way of the data is one direction, and the protocol is a pure function: see the design. */
-@AnalyzeClasses(packages = "io.omnipaxos", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.omnipaxos", importOptions = ArchitectureTest.OnlyTheLibrary.class)
 class ArchitectureTest {
 
     private static final String ROOT = "io.omnipaxos";
@@ -324,5 +326,14 @@ class ArchitectureTest {
                 }
             }
         };
+    }
+
+    /** Leaves out the tests, also those in the test jars of other modules. */
+    static final class OnlyTheLibrary implements ImportOption {
+
+        @Override
+        public boolean includes(Location location) {
+            return location.matches(Repository.LIBRARY);
+        }
     }
 }

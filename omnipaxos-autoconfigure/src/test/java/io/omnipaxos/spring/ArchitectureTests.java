@@ -18,11 +18,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.internal.timers.DaylightSaving;
@@ -43,7 +45,7 @@ import org.springframework.beans.DirectFieldAccessor;
 
 @AnalyzeClasses(
         packages = {"io.omnipaxos.spring", "io.omnipaxos.internal"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+        importOptions = ArchitectureTests.OnlyTheLibrary.class)
 class ArchitectureTests {
 
     private static final String JOBS = "io.omnipaxos.internal.jobs";
@@ -236,5 +238,14 @@ class ArchitectureTests {
                 .resideInAPackage(JOBS + layer)
                 .should()
                 .dependOnClassesThat(resideInAPackage(JOBS + "..").and(not(resideInAnyPackage(allowed))));
+    }
+
+    /** Leaves out the tests, also those in the test jars of other modules. */
+    static final class OnlyTheLibrary implements ImportOption {
+
+        @Override
+        public boolean includes(Location location) {
+            return location.matches(Repository.LIBRARY);
+        }
     }
 }

@@ -2,20 +2,18 @@ package io.omnipaxos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** States how each documented guarantee is checked, and keeps that in step with the page of guarantees. */
 class GuaranteesTest {
 
-    private static final Path ROOT = Path.of("..");
     private static final String FIRST_TABLE = "| guarantee |";
 
     /** The first table: the invariant that the simulator checks, and deliberate defects that it must find. */
@@ -297,7 +295,7 @@ class GuaranteesTest {
     private static List<String> guarantees(boolean first) throws IOException {
         List<String> rows = new ArrayList<>();
         boolean selected = false;
-        for (String line : Files.readAllLines(ROOT.resolve("docs/reference/guarantees.md"))) {
+        for (String line : Files.readAllLines(Repository.file("docs/reference/guarantees.md"))) {
             if (line.endsWith("| further assumption |")) {
                 selected = line.startsWith(FIRST_TABLE) == first;
             } else if (!line.startsWith("|")) {
@@ -309,20 +307,10 @@ class GuaranteesTest {
         return rows;
     }
 
-    private static Set<String> testFiles() throws IOException {
-        Set<String> names = new HashSet<>();
-        for (String directory : List.of(
-                "omnipaxos-core/src/test",
-                "omnipaxos-core/src/fixtures",
-                "omnipaxos-autoconfigure/src/test",
-                "integration-tests/companions/src/test",
-                "integration-tests/migration-examples/src/test",
-                "integration-tests/fault-suite/src/test")) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
-                files.forEach(file -> names.add(file.getFileName().toString()));
-            }
-        }
-        return names;
+    private static Set<String> testFiles() {
+        return Repository.allTestSources()
+                .map(file -> file.getFileName().toString())
+                .collect(Collectors.toSet());
     }
 
     private static Simulated simulated(String guarantee, String invariant, Mutation... defects) {

@@ -2,12 +2,12 @@ package io.omnipaxos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** The library with one defect, compiled from its sources and loaded beside the right one. */
 final class Mutant {
 
-    private static final Path SOURCES = Path.of("src", "main", "java");
-    private static final Path CLASSES = Path.of(URI.create(
-            Simulator.class.getProtectionDomain().getCodeSource().getLocation().toString()));
     private static final String ROOT = "io.omnipaxos.";
 
     private final Method run;
@@ -47,12 +44,11 @@ final class Mutant {
     static Mutant of(String name, String simulatorName, String[] edits, Path directory) {
         try {
             compile(edited(name, edits), directory);
-            URL[] places = {
-                directory.toUri().toURL(),
-                CLASSES.toUri().toURL(),
-                Mutant.class.getProtectionDomain().getCodeSource().getLocation()
-            };
-            Class<?> simulator = new Loader(places).loadClass(ROOT + simulatorName);
+            List<URL> places = new ArrayList<>(List.of(directory.toUri().toURL()));
+            for (Path entry : Repository.classPath().toList()) {
+                places.add(entry.toUri().toURL());
+            }
+            Class<?> simulator = new Loader(places.toArray(URL[]::new)).loadClass(ROOT + simulatorName);
             return new Mutant(simulator.getMethod("run", long.class, long.class, int.class));
         } catch (IOException | ReflectiveOperationException e) {
             throw new IllegalStateException(name, e);
@@ -76,7 +72,7 @@ final class Mutant {
     static Map<Path, String> edited(String name, String[] edits) throws IOException {
         Map<Path, String> sources = new TreeMap<>();
         for (int i = 0; i < edits.length; i += 3) {
-            Path file = SOURCES.resolve("io/omnipaxos/" + edits[i] + ".java");
+            Path file = Repository.mainSource("io/omnipaxos/" + edits[i]);
             String source = sources.containsKey(file) ? sources.get(file) : Files.readString(file);
             int place = source.indexOf(edits[i + 1]);
             assertThat(place)
@@ -91,13 +87,13 @@ final class Mutant {
     private static void compile(Map<Path, String> sources, Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         for (Map.Entry<Path, String> source : sources.entrySet()) {
-            Path file = directory.resolve("src").resolve(SOURCES.relativize(source.getKey()));
-            Files.createDirectories(file.getParent());
+            Path file = Files.createTempDirectory(directory, "src")
+                    .resolve(source.getKey().getFileName());
             files.add(Files.writeString(file, source.getValue()));
         }
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
-        String path = CLASSES + System.getProperty("path.separator") + System.getProperty("java.class.path");
+        String path = System.getProperty("java.class.path");
         List<String> options = List.of("-proc:none", "-nowarn", "-cp", path, "-d", directory.toString());
         try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
             boolean compiled = compiler.getTask(

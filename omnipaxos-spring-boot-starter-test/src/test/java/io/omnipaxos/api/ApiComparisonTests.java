@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +78,16 @@ class ApiComparisonTests {
     void reportsOnlyMembersThatBecameAccessible(String before, String after, String members) throws Exception {
         assertThat(String.join(" ", ApiComparison.newPublicMembers(compile(before), compile(after))))
                 .isEqualTo(members);
+    }
+
+    @Test
+    void acceptsAClassInAnotherJarAndReportsARemovedOne() throws Exception {
+        List<Path> before = compile("class A {}");
+        List<Path> without = List.of(Jars.of(Files.createTempDirectory(directory, "empty"), directory));
+        List<Path> moved = List.of(without.get(0), compile("class A {}").get(0));
+
+        assertThat(ApiComparison.incompatibilities(before, moved)).isEmpty();
+        assertThat(ApiComparison.incompatibilities(before, without)).contains("A CLASS_REMOVED");
     }
 
     private List<Path> compile(String type) throws IOException {

@@ -2,16 +2,18 @@ package io.omnipaxos.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,7 @@ import org.springframework.util.PatternMatchUtils;
 /** Programs written against a release still compile and link, and no type or member becomes API by accident. */
 class PublicApiTests {
 
-    private static final Path RELEASED = Path.of("..", "omnipaxos-autoconfigure", "src", "released");
+    private static final Path RELEASED = Repository.releases();
     private static final Path EXCLUSIONS = Path.of("src", "test", "resources", "api", "exclusions.txt");
     private static final Path NEW_TYPES = EXCLUSIONS.resolveSibling("new-types.txt");
     private static final Path NEW_MEMBERS = EXCLUSIONS.resolveSibling("new-members.txt");
@@ -68,6 +70,22 @@ class PublicApiTests {
                 .containsExactlyInAnyOrder(entriesOf(NEW_MEMBERS));
     }
 
+    /** A module that is missing here could gain API, or lose what no recorded release has, without notice. */
+    @Test
+    void everyPublishedModuleIsCompared(@TempDir Path directory) throws IOException {
+        Set<String> compared = new HashSet<>();
+        for (Path jar : currentJars(directory)) {
+            try (JarFile file = new JarFile(jar.toFile())) {
+                file.stream().forEach(entry -> compared.add("/" + entry.getName()));
+            }
+        }
+
+        assertThat(Repository.sources("main").map(source -> source.toUri().getPath()))
+                .hasSizeGreaterThan(1000)
+                .filteredOn(source -> !source.endsWith("/package-info.java"))
+                .allMatch(source -> compared.contains(source.replaceAll(".*/src/main/java(.*)java", "$1class")));
+    }
+
     @Test
     void everyExclusionHasAReason() throws IOException {
         assertThat(Files.readString(EXCLUSIONS).split("\n\n")).allMatch(paragraph -> paragraph.startsWith("# "));
@@ -101,25 +119,16 @@ class PublicApiTests {
 
     private static List<Path> jarsOf(String release) throws IOException {
         try (Stream<Path> files = Files.list(RELEASED.resolve(release))) {
-            return files.filter(PublicApiTests::isPublishedJar).toList();
+            return files.filter(Repository::isLibrary).toList();
         }
     }
 
     /** Returns the classes of all published modules. */
     private static List<Path> currentJars(Path directory) throws IOException {
         List<Path> jars = new ArrayList<>();
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-            Path path = Path.of(entry);
-            if (isPublishedJar(path)) {
-                jars.add(path);
-            } else if (path.endsWith("classes") && Files.isDirectory(path)) {
-                jars.add(Jars.of(path, directory));
-            }
+        for (Path entry : Repository.classPath().filter(Repository::isLibrary).toList()) {
+            jars.add(Files.isDirectory(entry) ? Jars.of(entry, directory) : entry);
         }
         return jars;
-    }
-
-    private static boolean isPublishedJar(Path file) {
-        return file.getFileName().toString().matches("omnipaxos-.*\\.jar");
     }
 }

@@ -3,12 +3,12 @@ package io.omnipaxos.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.http.Nodes.Inbox;
 import io.omnipaxos.http.server.PeerServer;
 import io.omnipaxos.http.settings.HttpTransportSettings;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.node.ElectionAlgorithm;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.transport.PeerConnection;
 import java.net.URI;
 import java.time.Duration;

@@ -4,13 +4,15 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.omnipaxos.fixtures.Repository;
 
 @AnalyzeClasses(
         packages = {"io.omnipaxos.http", "io.omnipaxos.spring.http"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+        importOptions = TransportArchitectureTest.OnlyTheLibrary.class)
 class TransportArchitectureTest {
 
     @ArchTest
@@ -47,4 +49,13 @@ class TransportArchitectureTest {
             .mayNotAccessAnyLayer()
             .whereLayer("support")
             .mayNotAccessAnyLayer();
+
+    /** Leaves out the tests, also those in the test jars of other modules. */
+    static final class OnlyTheLibrary implements ImportOption {
+
+        @Override
+        public boolean includes(Location location) {
+            return location.matches(Repository.LIBRARY);
+        }
+    }
 }

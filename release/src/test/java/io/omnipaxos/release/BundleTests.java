@@ -2,6 +2,7 @@ package io.omnipaxos.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
@@ -173,7 +174,11 @@ class BundleTests {
     @ParameterizedTest
     @FieldSource("JARS")
     void sourcesAreCompleteAndJavadocCoversOnlyTheApi(String artifact) throws IOException {
-        Path sourceRoot = project.root().resolve(artifact).resolve("src/main/java");
+        Path sourceRoot = Repository.publishedModules().stream()
+                .filter(module -> module.endsWith(artifact))
+                .findAny()
+                .orElseThrow()
+                .resolve("src/main/java");
         List<String> sources = new ArrayList<>();
         List<String> pages = new ArrayList<>();
         for (Path source : filesBelow(sourceRoot)) {

@@ -3,8 +3,8 @@ package com.example.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.node.RestartableNode;
 import java.util.List;
 import java.util.Map;

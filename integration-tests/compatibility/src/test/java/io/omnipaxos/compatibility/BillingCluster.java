@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.ChildProcess;
-import io.omnipaxos.spring.FreePorts;
+import io.omnipaxos.fixtures.FreePorts;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.omnipaxos.compatibility;
 
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.fixtures.Repository;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,13 +22,12 @@ record Library(String version, List<Path> jars, int embeddedLevel, int databaseL
     }
 
     static Library current() {
-        List<Path> jars = testClassPath().filter(Library::isLibrary).toList();
+        List<Path> jars = Repository.classPath().filter(Repository::isLibrary).toList();
         return new Library("current", jars, Services.OPERATIONS_LEVEL, Services.LOCK_SLOTS_LEVEL);
     }
 
     private static Library released(String version, int embeddedLevel, int databaseLevel) {
-        Path directory =
-                Path.of("../../omnipaxos-autoconfigure/src/released", version).toAbsolutePath();
+        Path directory = Repository.release(version);
         List<Path> jars = Stream.of("core", "transport-http", "autoconfigure", "spring-boot-starter-test")
                 .map(module -> directory.resolve("omnipaxos-" + module + "-" + version + ".jar"))
                 .toList();
@@ -36,7 +36,10 @@ record Library(String version, List<Path> jars, int embeddedLevel, int databaseL
 
     /** Returns a class path with the given directories, only this version of the library, and the other test dependencies. */
     String classPath(List<Path> directories) {
-        return Stream.of(directories.stream(), jars.stream(), testClassPath().filter(entry -> !isLibrary(entry)))
+        return Stream.of(
+                        directories.stream(),
+                        jars.stream(),
+                        Repository.classPath().filter(entry -> !Repository.isLibrary(entry)))
                 .flatMap(entries -> entries)
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
@@ -45,14 +48,5 @@ record Library(String version, List<Path> jars, int embeddedLevel, int databaseL
     @Override
     public String toString() {
         return version;
-    }
-
-    private static Stream<Path> testClassPath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> Path.of(entry).toAbsolutePath());
-    }
-
-    private static boolean isLibrary(Path entry) {
-        return entry.getFileName().toString().matches("classes|omnipaxos-.*\\.jar");
     }
 }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.fixtures.DatabaseServer;
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.PostgresServer;
-import io.omnipaxos.spring.FreePorts;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

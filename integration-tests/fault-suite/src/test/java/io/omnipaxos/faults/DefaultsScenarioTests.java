@@ -3,6 +3,7 @@ package io.omnipaxos.faults;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("Beside another cluster, the default lease of embedded mode could run out without a fault")
 class DefaultsScenarioTests {
 
-    private static final String PREVIOUS_RELEASE = "../../omnipaxos-autoconfigure/src/released/0.6.0";
+    private static final String PREVIOUS_RELEASE = Repository.release("0.6.0").toString();
 
     @BeforeEach
     void requirePostgres() {

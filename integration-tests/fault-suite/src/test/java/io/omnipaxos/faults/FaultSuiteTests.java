@@ -9,6 +9,7 @@ import io.omnipaxos.faults.history.History;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.PgBouncer;
 import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -96,7 +97,7 @@ class FaultSuiteTests {
     @Test
     void previousReleaseIsUpdatedAndRolledBack() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
-        String release = "../../omnipaxos-autoconfigure/src/released/0.6.0";
+        String release = Repository.release("0.6.0").toString();
 
         run(Map.of(
                 "target", "postgresql", "seed", "10", "kinds", "rolling-update", "release", release, "keys", "true"));
@@ -105,7 +106,7 @@ class FaultSuiteTests {
     @Test
     void releaseWithLockSlotsIsUpdatedOnMariaDb() throws IOException {
         assumeTrue(new MariaDbServer().isInstalled(), "MariaDB is not installed");
-        String release = "../../omnipaxos-autoconfigure/src/released/0.5.0";
+        String release = Repository.release("0.5.0").toString();
 
         run(Map.of("target", "mariadb", "seed", "13", "kinds", "lock-update", "release", release, "keys", "true"));
     }
@@ -113,7 +114,7 @@ class FaultSuiteTests {
     @Test
     void releaseWithoutLockSlotsIsUpdatedAndRolledBackBeforeTheSwitch() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
-        String release = "../../omnipaxos-autoconfigure/src/released/0.4.0";
+        String release = Repository.release("0.4.0").toString();
 
         run(Map.of("target", "postgresql", "seed", "4", "kinds", "lock-switch", "release", release, "keys", "true"));
     }

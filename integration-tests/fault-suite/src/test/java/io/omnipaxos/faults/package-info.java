@@ -2,7 +2,7 @@
  * Runs workloads on real processes, injects faults, and checks the history. Start with {@link FaultSuite}.
  *
  * <p>Faults occur one at a time, and each kind occurs once before any repeats. The victim is the leader in two thirds
- * of the cases, and always with {@code faults.work}. The servers, the relay and process control are in {@code omnipaxos-autoconfigure/src/fixtures}.
+ * of the cases, and always with {@code faults.work}. The servers, the relay and process control are in {@code integration-tests/fixtures}.
  *
  * <p>The manual lists the main options. These system properties have the prefix {@code faults.} too:
  *
@@ -13,7 +13,7 @@
  *       fail.
  *   <li>{@code keys=false}: leaves out the keyed jobs, {@code @RunOnce} and {@code failed-update}.
  *   <li>{@code release}: a directory with the jars that the nodes start with, such as
- *       {@code ../../omnipaxos-autoconfigure/src/released/0.3.0}. Such a run has no aimed faults, forced releases,
+ *       {@code ../released/0.3.0}. Such a run has no aimed faults, forced releases,
  *       or hung jobs, and only the cron jobs. From release 0.4.0, {@code keys=true} adds the other jobs and the keys.
  *       From release 0.6.0, it also applies to {@code work=defaults}.
  *   <li>{@code virtual-threads=true}: sets {@code spring.threads.virtual.enabled} on the nodes. Before Java 21, they

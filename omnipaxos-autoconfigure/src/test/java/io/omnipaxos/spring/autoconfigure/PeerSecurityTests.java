@@ -2,10 +2,10 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.http.Certificates;
 import io.omnipaxos.internal.diagnostics.OmniPaxosStartupFailureAnalyzer;
 import io.omnipaxos.internal.tls.BundledTls;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.transport.PeerSecurity;
 import io.omnipaxos.spring.transport.PeerTls;

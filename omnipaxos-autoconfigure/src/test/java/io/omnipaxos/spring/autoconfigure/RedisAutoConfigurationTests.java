@@ -3,11 +3,11 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.internal.diagnostics.OmniPaxosStartupFailureAnalyzer;
 import io.omnipaxos.internal.diagnostics.StorageFailureAnalyzer;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.redis.FencedRedisOperations;
 import io.omnipaxos.spring.redis.LeaderPublication;
 import io.omnipaxos.spring.redis.TestRedis;

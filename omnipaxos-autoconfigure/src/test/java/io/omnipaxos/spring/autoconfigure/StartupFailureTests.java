@@ -2,7 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.spring.FreePorts;
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.node.StorageFactory;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.omnipaxos.spring.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.NodeStatus;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.node.RestartableNode;

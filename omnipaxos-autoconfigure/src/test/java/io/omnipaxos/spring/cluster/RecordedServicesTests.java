@@ -3,6 +3,7 @@ package io.omnipaxos.spring.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -133,7 +134,7 @@ class RecordedServicesTests {
     }
 
     static ByteArrayResource releasedSchema(String release, String folder) throws IOException {
-        Path jar = Path.of("src", "released", release, "omnipaxos-autoconfigure-" + release + ".jar");
+        Path jar = Repository.release(release).resolve("omnipaxos-autoconfigure-" + release + ".jar");
         try (FileSystem content = FileSystems.newFileSystem(jar)) {
             Path scripts = content.getPath("io/omnipaxos/spring", folder);
             String schema = Files.readString(scripts.resolve("schema-h2.sql"));

@@ -3,11 +3,11 @@ package io.omnipaxos.spring.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.LeaderElectedEvent;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderChanged;

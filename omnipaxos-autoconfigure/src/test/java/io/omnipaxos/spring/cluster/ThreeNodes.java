@@ -2,10 +2,10 @@ package io.omnipaxos.spring.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.OnLeaderChanged;
 import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.docs;
 
+import io.omnipaxos.fixtures.Promtool;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.omnipaxos.spring.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.state.ReplicatedLog;
 import java.io.IOException;
 import java.net.URI;

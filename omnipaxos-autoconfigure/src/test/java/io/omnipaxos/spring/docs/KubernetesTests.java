@@ -3,7 +3,7 @@ package io.omnipaxos.spring.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.spring.FreePorts;
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.spring.autoconfigure.NodeOnHost;
 import java.io.IOException;
 import java.io.StringReader;

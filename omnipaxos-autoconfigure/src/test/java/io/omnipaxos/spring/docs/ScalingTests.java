@@ -3,8 +3,8 @@ package io.omnipaxos.spring.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.node.NodeStatus;
-import io.omnipaxos.spring.FreePorts;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.node.RestartableNode;
 import java.net.URI;

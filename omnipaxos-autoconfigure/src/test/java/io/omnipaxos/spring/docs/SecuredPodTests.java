@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.FreePorts;
 import jakarta.servlet.ServletContext;
 import java.io.File;
 import java.io.IOException;

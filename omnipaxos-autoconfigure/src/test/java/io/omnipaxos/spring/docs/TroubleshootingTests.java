@@ -2,6 +2,7 @@ package io.omnipaxos.spring.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,17 +11,12 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Every message that the page on troubleshooting quotes is one that the code can print. */
 class TroubleshootingTests {
 
     private static final Path PAGE = Path.of("..", "docs", "operations", "troubleshooting.md");
-    private static final List<Path> SOURCES = List.of(
-            Path.of("src", "main", "java"),
-            Path.of("..", "omnipaxos-transport-http", "src", "main", "java"),
-            Path.of("..", "omnipaxos-core", "src", "main", "java"));
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\\\n]|\\\\.)*)\"");
 
@@ -48,13 +44,8 @@ class TroubleshootingTests {
 
     private static List<String> texts() throws IOException {
         List<String> texts = new ArrayList<>();
-        for (Path sources : SOURCES) {
-            try (Stream<Path> files = Files.walk(sources)) {
-                for (Path file :
-                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
-                    texts.add(literals(Files.readString(file)));
-                }
-            }
+        for (Path file : Repository.sources("main").toList()) {
+            texts.add(literals(Files.readString(file)));
         }
         return texts;
     }

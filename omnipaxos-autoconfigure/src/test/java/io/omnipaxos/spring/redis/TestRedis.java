@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
-import io.omnipaxos.spring.FreePorts;
+import io.omnipaxos.fixtures.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

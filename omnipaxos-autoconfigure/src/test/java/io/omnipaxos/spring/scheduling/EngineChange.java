@@ -2,22 +2,17 @@ package io.omnipaxos.spring.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.internal.jobs.engine.Schedule;
-import io.omnipaxos.service.job.JobRecord;
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.jspecify.annotations.Nullable;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 
@@ -26,7 +21,7 @@ record EngineChange(String type, String original, String replacement) {
 
     /** Fails if the change no longer fits the source. */
     String source() throws IOException {
-        String source = Files.readString(Path.of("src/main/java/io/omnipaxos/internal/jobs/engine", type + ".java"));
+        String source = Files.readString(Repository.mainSource("io/omnipaxos/internal/jobs/engine/" + type));
         assertThat(source).as(type).containsOnlyOnce(original);
         return source.replace(original, replacement);
     }
@@ -37,9 +32,7 @@ record EngineChange(String type, String original, String replacement) {
     }
 
     private static void compile(Path file, Path directory) {
-        String path = Stream.of(Schedule.class, JobRecord.class, Nullable.class)
-                .map(type -> Path.of(URI.create(location(type).toString())).toString())
-                .collect(Collectors.joining(File.pathSeparator));
+        String path = System.getProperty("java.class.path");
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
                 .run(null, messages, messages, "-proc:none", "-cp", path, "-d", directory.toString(), file.toString());

@@ -3,8 +3,9 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Promtool;
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
-import io.omnipaxos.spring.docs.Promtool;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.nio.file.Files;
@@ -363,10 +364,7 @@ class JobPromiseTests {
                                     .mapToObj(minute -> firing(each, minute))
                                     .toList()));
         }
-        String rules = Path.of("../docs/operations/alerts.yml")
-                .toAbsolutePath()
-                .normalize()
-                .toString();
+        String rules = Repository.file("docs/operations/alerts.yml").toString();
         String json = JsonMapper.shared()
                 .writeValueAsString(Map.of("rule_files", List.of(rules), "evaluation_interval", "1m", "tests", tests));
 

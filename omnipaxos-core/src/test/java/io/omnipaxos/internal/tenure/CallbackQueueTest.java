@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.tenure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.concurrent.StalledChannel;
@@ -207,7 +208,7 @@ class CallbackQueueTest {
         assertThat(queue.overdue()).containsExactly(new Overdue("+b", false));
     }
 
-    /** Recent JDKs let the target continue while the interrupt closes its channel. */
+    /** The target continues while its interrupt has not returned. */
     @Test
     void aCallbackThatReturnsDuringItsInterruptDoesNotStallTheTimer() throws InterruptedException {
         Executor slowToInterrupt = task -> new Thread(task) {
@@ -228,9 +229,7 @@ class CallbackQueueTest {
 
         tick(GRACE);
         expect("interrupted");
-        while (caller.getState() != Thread.State.BLOCKED) {
-            Thread.onSpinWait();
-        }
+        await().until(() -> caller.getState() == Thread.State.BLOCKED);
 
         assertThat(CompletableFuture.runAsync(() -> tick(1))).succeedsWithin(Duration.ofSeconds(10));
     }

@@ -3,6 +3,7 @@ package io.omnipaxos.service.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.internal.service.LockEntry;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
@@ -116,7 +117,7 @@ class SessionTableTest {
 
     @Test
     void levelTwoIsThatOfTheReleasedTable() throws Exception {
-        Path jar = Path.of("../omnipaxos-autoconfigure/src/released/0.3.0/omnipaxos-core-0.3.0.jar");
+        Path jar = Repository.release("0.3.0").resolve("omnipaxos-core-0.3.0.jar");
         ClassLoader current = getClass().getClassLoader();
         try (URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, current) {
             @Override

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The examples of the testing page are tests of this module, word for word: they run with each build. */
 class TestingPageTests {
 
-    private static final Path PAGE = Path.of("..", "docs", "guide", "testing.md");
+    private static final Path PAGE = Repository.file("docs/guide/testing.md");
     private static final Path EXAMPLES = Path.of("src", "test", "java", "com", "example", "settlement");
     private static final Pattern BLOCK = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
     private static final Pattern CLASS_NAME = Pattern.compile("^(?:public )?class (\\w+)", Pattern.MULTILINE);

@@ -3,7 +3,8 @@ package io.omnipaxos.http.example;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.spring.FreePorts;
+import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +80,7 @@ class PlainNodeTest {
     void theManualShowsThisExample() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/omnipaxos/http/example/PlainNode.java"));
 
-        assertThat(Files.readString(Path.of("../docs/internals/transport.md")))
+        assertThat(Files.readString(Repository.file("docs/internals/transport.md")))
                 .contains(source.substring(source.indexOf("import ")));
     }
 

@@ -1,5 +1,6 @@
 package io.omnipaxos.http.protocol;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,8 +18,6 @@ import java.util.stream.Stream;
 
 /** The classes of a release, in their own class loader. */
 final class ReleasedNode implements AutoCloseable {
-
-    private static final Path RELEASE = Path.of("..", "omnipaxos-autoconfigure", "src", "released");
 
     private final URLClassLoader classes;
     private final String codecPackage;
@@ -93,7 +92,7 @@ final class ReleasedNode implements AutoCloseable {
 
     /** The release and third parties' libraries as the tests have them. */
     private static URL[] classPath(String version) {
-        List<Path> paths = new ArrayList<>(jarsIn(RELEASE.resolve(version)));
+        List<Path> paths = new ArrayList<>(jarsIn(Repository.release(version)));
 
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> entry.endsWith(".jar"))

@@ -1,5 +1,6 @@
 package io.omnipaxos.sample.cluster;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,9 +16,7 @@ import java.util.stream.Stream;
  */
 public final class ReleasedSample {
 
-    private static final Path MODULE = Path.of("..", "omnipaxos-autoconfigure");
-    private static final Path RELEASE = MODULE.resolve(Path.of("src", "released"));
-    private static final Path LIBRARIES = MODULE.resolve(Path.of("target", "released-libraries"));
+    private static final Path LIBRARIES = Path.of("target", "released-libraries");
     private static final Path TEMPORARY = Path.of("target", "released-temporary");
 
     private ReleasedSample() {}
@@ -30,7 +29,7 @@ public final class ReleasedSample {
                 .map(Path::of)
                 // The released samples would not start with JDBC auto-configuration and no database.
                 .filter(jar -> !jar.getFileName().toString().matches("(omnipaxos|sample-app|spring-boot-jdbc)-.*"));
-        List<String> classPath = Stream.of(jarsIn(RELEASE.resolve(version)), jarsIn(LIBRARIES), thirdParties)
+        List<String> classPath = Stream.of(jarsIn(Repository.release(version)), jarsIn(LIBRARIES), thirdParties)
                 .flatMap(jars -> jars)
                 .map(jar -> jar.toAbsolutePath().toString())
                 .toList();

@@ -1,6 +1,6 @@
 package io.omnipaxos.faults.cluster;
 
-import java.io.File;
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,21 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A version of the library, as the class path of a node process. */
 public record Release(String name, List<Path> classPath) {
 
-    private static final Pattern LIBRARY =
-            Pattern.compile(".*/omnipaxos-(core|transport-http|autoconfigure)(/target/classes|-[^/]*\\.jar)");
-
     public static Release current() {
-        return new Release(
-                "current",
-                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                        .map(entry -> Path.of(entry).toAbsolutePath().normalize())
-                        .toList());
+        return new Release("current", Repository.classPath().toList());
     }
 
     /** Returns the class path of an application that does not have the library. */
@@ -51,8 +43,10 @@ public record Release(String name, List<Path> classPath) {
         }
     }
 
+    /** A node needs neither of the artifacts for tests. */
     private static boolean isLibrary(Path entry) {
-        return LIBRARY.matcher(entry.toString()).matches();
+        return Repository.isLibrary(entry)
+                && !entry.toString().matches(".*omnipaxos-(spring-boot-starter-test|storage-contract).*");
     }
 
     /** Returns the statements of one of this release's SQL scripts, for tables with another prefix. */

@@ -2,10 +2,10 @@ package io.omnipaxos.faults.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.util.Collections;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,7 +18,7 @@ class ReleaseTests {
     @ParameterizedTest
     @ValueSource(strings = {"io/omnipaxos/node/OmniPaxosNode.class", "io/omnipaxos/spring/LeaderOnly.class"})
     void recordedJarsReplaceTheCurrentClasses(String file) throws IOException {
-        Release release = Release.recorded(Path.of("../../omnipaxos-autoconfigure/src/released/0.4.0"));
+        Release release = Release.recorded(Repository.release("0.4.0"));
 
         try (URLClassLoader loader = new URLClassLoader(release.urls(), null)) {
             assertThat(Collections.list(loader.getResources(file)))

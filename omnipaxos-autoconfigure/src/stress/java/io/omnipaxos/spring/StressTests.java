@@ -1,0 +1,5 @@
+package io.omnipaxos.spring;
+
+import io.omnipaxos.fixtures.StressContract;
+
+class StressTests extends StressContract {}

@@ -1,0 +1,5 @@
+package io.omnipaxos.http;
+
+import io.omnipaxos.fixtures.StressContract;
+
+class StressTests extends StressContract {}
