@@ -202,7 +202,7 @@ class BundleTests {
 
     @Test
     void nodesReportTheReleaseVersion() throws IOException {
-        assertThat(text(file("omnipaxos-core", ".jar"), "io/omnipaxos/node/version.txt"))
+        assertThat(text(file("omnipaxos-core", ".jar"), "io/omnipaxos/internal/version/version.txt"))
                 .isEqualToIgnoringNewLines(VERSION);
     }
 

@@ -14,7 +14,7 @@ public final class LibraryVersion {
     private LibraryVersion() {}
 
     private static String read() {
-        try (InputStream resource = LibraryVersion.class.getResourceAsStream("/io/omnipaxos/node/version.txt")) {
+        try (InputStream resource = LibraryVersion.class.getResourceAsStream("version.txt")) {
             return resource == null ? UNKNOWN : new String(resource.readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (IOException unreadable) {
             return UNKNOWN;
