@@ -2,4 +2,4 @@
 jdk:
   - openjdk17
 install:
-  - ./mvnw -B -Dmaven.test.skip -Prelease -pl omnipaxos-bom,omnipaxos-spring-boot-starter,omnipaxos-spring-boot-starter-test -am install
+  - ./mvnw -B -Dmaven.test.skip -Prelease -pl :omnipaxos-bom,:omnipaxos-spring-boot-starter,:omnipaxos-spring-boot-starter-test -am install

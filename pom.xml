@@ -37,13 +37,13 @@
 
     <modules>
         <module>integration-tests/fixtures</module>
-        <module>omnipaxos-core</module>
-        <module>omnipaxos-storage-contract</module>
-        <module>omnipaxos-transport-http</module>
+        <module>modules/omnipaxos-core</module>
+        <module>modules/omnipaxos-storage-contract</module>
+        <module>modules/omnipaxos-transport-http</module>
         <module>omnipaxos-autoconfigure</module>
         <module>omnipaxos-spring-boot-starter</module>
-        <module>omnipaxos-spring-boot-starter-test</module>
-        <module>omnipaxos-bom</module>
+        <module>modules/omnipaxos-spring-boot-starter-test</module>
+        <module>modules/omnipaxos-bom</module>
         <module>sample-app</module>
         <module>integration-tests/migration-examples</module>
         <module>integration-tests/adapters</module>

@@ -7,6 +7,7 @@
         <groupId>io.omnipaxos</groupId>
         <artifactId>omnipaxos-parent</artifactId>
         <version>${revision}</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
 
     <artifactId>omnipaxos-bom</artifactId>
