@@ -40,6 +40,7 @@
         <module>modules/omnipaxos-core</module>
         <module>modules/omnipaxos-storage-contract</module>
         <module>modules/omnipaxos-transport-http</module>
+        <module>modules/omnipaxos-spring</module>
         <module>omnipaxos-autoconfigure</module>
         <module>omnipaxos-spring-boot-starter</module>
         <module>modules/omnipaxos-spring-boot-starter-test</module>
@@ -166,6 +167,11 @@
                 <artifactId>httpcore5</artifactId>
                 <!-- Newer than Spring Boot's, because applications cannot override a shaded library. -->
                 <version>5.4.4</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring</artifactId>
+                <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.omnipaxos</groupId>

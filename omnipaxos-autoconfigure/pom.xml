@@ -23,20 +23,11 @@
     <dependencies>
         <dependency>
             <groupId>io.omnipaxos</groupId>
-            <artifactId>omnipaxos-core</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.omnipaxos</groupId>
-            <artifactId>omnipaxos-transport-http</artifactId>
+            <artifactId>omnipaxos-spring</artifactId>
         </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-autoconfigure</artifactId>
-        </dependency>
-        <dependency>
-            <!-- Values of replicated maps are JSON, also in applications that have no other use for it. -->
-            <groupId>tools.jackson.core</groupId>
-            <artifactId>jackson-databind</artifactId>
         </dependency>
 
         <dependency>
@@ -156,12 +147,6 @@
         </dependency>
 
         <dependency>
-            <!-- How the first release writes messages, for comparison. -->
-            <groupId>tools.jackson.dataformat</groupId>
-            <artifactId>jackson-dataformat-cbor</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-test</artifactId>
             <scope>test</scope>
@@ -232,11 +217,6 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>org.eclipse.jetty.ee11</groupId>
-            <artifactId>jetty-ee11-servlet</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>org.wiremock</groupId>
             <artifactId>wiremock-standalone</artifactId>
             <scope>test</scope>
@@ -266,6 +246,13 @@
         <dependency>
             <groupId>io.omnipaxos</groupId>
             <artifactId>omnipaxos-transport-http</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>omnipaxos-spring</artifactId>
             <version>${project.version}</version>
             <type>test-jar</type>
             <scope>test</scope>

@@ -47,6 +47,7 @@ class BundleTests {
             STARTER,
             "omnipaxos-spring-boot-starter-test",
             "omnipaxos-storage-contract",
+            "omnipaxos-spring",
             TRANSPORT);
     private static final List<String> ARTIFACTS =
             Stream.concat(Stream.of(BOM), JARS.stream()).toList();
