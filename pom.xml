@@ -41,6 +41,7 @@
         <module>modules/omnipaxos-storage-contract</module>
         <module>modules/omnipaxos-transport-http</module>
         <module>modules/omnipaxos-spring</module>
+        <module>modules/omnipaxos-spring-jdbc</module>
         <module>omnipaxos-autoconfigure</module>
         <module>omnipaxos-spring-boot-starter</module>
         <module>modules/omnipaxos-spring-boot-starter-test</module>
@@ -171,6 +172,11 @@
             <dependency>
                 <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-spring</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-jdbc</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -50,6 +50,11 @@
             </dependency>
             <dependency>
                 <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-jdbc</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-storage-contract</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -48,6 +48,7 @@ class BundleTests {
             "omnipaxos-spring-boot-starter-test",
             "omnipaxos-storage-contract",
             "omnipaxos-spring",
+            "omnipaxos-spring-jdbc",
             TRANSPORT);
     private static final List<String> ARTIFACTS =
             Stream.concat(Stream.of(BOM), JARS.stream()).toList();
