@@ -42,6 +42,7 @@
         <module>modules/omnipaxos-transport-http</module>
         <module>modules/omnipaxos-spring</module>
         <module>modules/omnipaxos-spring-jdbc</module>
+        <module>modules/omnipaxos-spring-jobs</module>
         <module>omnipaxos-autoconfigure</module>
         <module>omnipaxos-spring-boot-starter</module>
         <module>modules/omnipaxos-spring-boot-starter-test</module>
@@ -177,6 +178,11 @@
             <dependency>
                 <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-spring-jdbc</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-jobs</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -30,6 +30,10 @@
             <artifactId>omnipaxos-spring-jdbc</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>omnipaxos-spring-jobs</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-autoconfigure</artifactId>
         </dependency>
@@ -259,6 +263,13 @@
         <dependency>
             <groupId>org.apache.commons</groupId>
             <artifactId>commons-dbcp2</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>omnipaxos-spring-jobs</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
             <scope>test</scope>
         </dependency>
     </dependencies>

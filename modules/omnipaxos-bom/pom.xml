@@ -55,6 +55,11 @@
             </dependency>
             <dependency>
                 <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-jobs</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-storage-contract</artifactId>
                 <version>${project.version}</version>
             </dependency>

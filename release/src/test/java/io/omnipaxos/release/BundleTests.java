@@ -49,6 +49,7 @@ class BundleTests {
             "omnipaxos-storage-contract",
             "omnipaxos-spring",
             "omnipaxos-spring-jdbc",
+            "omnipaxos-spring-jobs",
             TRANSPORT);
     private static final List<String> ARTIFACTS =
             Stream.concat(Stream.of(BOM), JARS.stream()).toList();
