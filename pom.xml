@@ -37,6 +37,7 @@
 
     <modules>
         <module>integration-tests/fixtures</module>
+        <module>modules/omnipaxos-protocol</module>
         <module>modules/omnipaxos-core</module>
         <module>modules/omnipaxos-storage-contract</module>
         <module>modules/omnipaxos-transport-http</module>
@@ -148,6 +149,11 @@
                 <version>${spring-boot.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-protocol</artifactId>
+                <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.omnipaxos</groupId>

@@ -35,6 +35,11 @@
             </dependency>
             <dependency>
                 <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-protocol</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-spring</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -50,6 +50,7 @@ class BundleTests {
             "omnipaxos-spring",
             "omnipaxos-spring-jdbc",
             "omnipaxos-spring-jobs",
+            "omnipaxos-protocol",
             TRANSPORT);
     private static final List<String> ARTIFACTS =
             Stream.concat(Stream.of(BOM), JARS.stream()).toList();
@@ -205,7 +206,7 @@ class BundleTests {
 
     @Test
     void nodesReportTheReleaseVersion() throws IOException {
-        assertThat(text(file("omnipaxos-core", ".jar"), "io/omnipaxos/internal/version/version.txt"))
+        assertThat(text(file("omnipaxos-protocol", ".jar"), "io/omnipaxos/internal/version/version.txt"))
                 .isEqualToIgnoringNewLines(VERSION);
     }
 
