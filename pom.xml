@@ -44,6 +44,7 @@
         <module>modules/omnipaxos-spring</module>
         <module>modules/omnipaxos-spring-jdbc</module>
         <module>modules/omnipaxos-spring-jobs</module>
+        <module>modules/omnipaxos-spring-adapters</module>
         <module>omnipaxos-autoconfigure</module>
         <module>omnipaxos-spring-boot-starter</module>
         <module>modules/omnipaxos-spring-boot-starter-test</module>
@@ -189,6 +190,11 @@
             <dependency>
                 <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-spring-jobs</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-adapters</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -51,6 +51,7 @@ class BundleTests {
             "omnipaxos-spring-jdbc",
             "omnipaxos-spring-jobs",
             "omnipaxos-protocol",
+            "omnipaxos-spring-adapters",
             TRANSPORT);
     private static final List<String> ARTIFACTS =
             Stream.concat(Stream.of(BOM), JARS.stream()).toList();
