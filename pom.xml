@@ -45,6 +45,7 @@
         <module>modules/omnipaxos-spring-jdbc</module>
         <module>modules/omnipaxos-spring-jobs</module>
         <module>modules/omnipaxos-spring-adapters</module>
+        <module>modules/omnipaxos-spring-redis</module>
         <module>omnipaxos-autoconfigure</module>
         <module>omnipaxos-spring-boot-starter</module>
         <module>modules/omnipaxos-spring-boot-starter-test</module>
@@ -195,6 +196,11 @@
             <dependency>
                 <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-spring-adapters</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-redis</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

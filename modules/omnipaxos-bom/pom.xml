@@ -70,6 +70,11 @@
             </dependency>
             <dependency>
                 <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-redis</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-storage-contract</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -52,6 +52,7 @@ class BundleTests {
             "omnipaxos-spring-jobs",
             "omnipaxos-protocol",
             "omnipaxos-spring-adapters",
+            "omnipaxos-spring-redis",
             TRANSPORT);
     private static final List<String> ARTIFACTS =
             Stream.concat(Stream.of(BOM), JARS.stream()).toList();
