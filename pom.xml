@@ -46,6 +46,7 @@
         <module>modules/omnipaxos-spring-jobs</module>
         <module>modules/omnipaxos-spring-adapters</module>
         <module>modules/omnipaxos-spring-redis</module>
+        <module>modules/omnipaxos-spring-actuator</module>
         <module>omnipaxos-autoconfigure</module>
         <module>omnipaxos-spring-boot-starter</module>
         <module>modules/omnipaxos-spring-boot-starter-test</module>
@@ -201,6 +202,11 @@
             <dependency>
                 <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-spring-redis</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-actuator</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

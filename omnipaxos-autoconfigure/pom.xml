@@ -42,6 +42,10 @@
             <artifactId>omnipaxos-spring-redis</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.omnipaxos</groupId>
+            <artifactId>omnipaxos-spring-actuator</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-autoconfigure</artifactId>
         </dependency>

@@ -45,6 +45,11 @@
             </dependency>
             <dependency>
                 <groupId>io.omnipaxos</groupId>
+                <artifactId>omnipaxos-spring-actuator</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.omnipaxos</groupId>
                 <artifactId>omnipaxos-spring-adapters</artifactId>
                 <version>${project.version}</version>
             </dependency>

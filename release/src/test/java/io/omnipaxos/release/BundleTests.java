@@ -53,6 +53,7 @@ class BundleTests {
             "omnipaxos-protocol",
             "omnipaxos-spring-adapters",
             "omnipaxos-spring-redis",
+            "omnipaxos-spring-actuator",
             TRANSPORT);
     private static final List<String> ARTIFACTS =
             Stream.concat(Stream.of(BOM), JARS.stream()).toList();
