@@ -18,8 +18,8 @@ class ComponentScanTests {
         scan.addExcludeFilter(autoConfigurations);
 
         assertThat(scan.findCandidateComponents("io.omnipaxos"))
-                .filteredOn(
-                        found -> !String.valueOf(found.getResourceDescription()).contains("test-classes"))
+                .filteredOn(found ->
+                        !String.valueOf(found.getResourceDescription()).matches(".*(test-classes|-tests\\.jar).*"))
                 .extracting(BeanDefinition::getBeanClassName)
                 .isEmpty();
     }

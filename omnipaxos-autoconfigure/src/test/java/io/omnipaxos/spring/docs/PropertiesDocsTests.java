@@ -2,9 +2,12 @@ package io.omnipaxos.spring.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -14,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 
 /** What an IDE shows of each property is complete, and the page of all properties says the same. */
 class PropertiesDocsTests {
 
-    private static final Path METADATA = Path.of("target", "classes", "META-INF");
     private static final Path PAGE = Path.of("..", "docs", "reference", "properties.md");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z.-]+)` \\| ([^|]+) \\| ([^|]+) \\|([^|]*)\\|$");
 
@@ -30,11 +33,18 @@ class PropertiesDocsTests {
 
     @BeforeAll
     static void read() throws IOException {
-        JsonNode metadata =
-                JsonMapper.shared().readTree(Files.readString(METADATA.resolve("spring-configuration-metadata.json")));
-        hints = metadata.path("hints");
-        properties = metadata.path("properties")
-                .valueStream()
+        List<JsonNode> metadata = new ArrayList<>();
+        for (Path module : Repository.publishedModules()) {
+            Path file = module.resolve("target/classes/META-INF/spring-configuration-metadata.json");
+            if (Files.exists(file)) {
+                metadata.add(JsonMapper.shared().readTree(Files.readString(file)));
+            }
+        }
+        ArrayNode allHints = JsonMapper.shared().createArrayNode();
+        metadata.forEach(file -> file.path("hints").forEach(allHints::add));
+        hints = allHints;
+        properties = metadata.stream()
+                .flatMap(file -> file.path("properties").valueStream())
                 .collect(Collectors.toMap(
                         property -> property.path("name").asString(),
                         property -> property,
