@@ -12,7 +12,7 @@
     <artifactId>omnipaxos-autoconfigure</artifactId>
 
     <name>OmniPaxos Auto-configuration</name>
-    <description>Everything that Spring Boot needs: properties, servlet filter, annotations, actuator, metrics</description>
+    <description>The properties, their checks, and the bean definitions that assemble all other modules in a Spring Boot application</description>
 
     <properties>
         <unpublished>false</unpublished>

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring;
 
-import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -15,7 +15,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -50,26 +52,11 @@ class ArchitectureTests {
 
     private static final String JOBS = "io.omnipaxos.internal.jobs";
 
-    private static final String[] JOBS_FENCES_AND_SQL = {
-        JOBS + "..",
-        "io.omnipaxos.internal.fencing",
-        "io.omnipaxos.internal.jdbc",
-        "io.omnipaxos.internal.locks",
-        "io.omnipaxos.spring.database",
-        "io.omnipaxos.spring.jdbc",
-        "io.omnipaxos.spring.scheduling",
-        "java.sql",
-        "javax.sql",
-        "net.javacrumbs.shedlock..",
-        "org.springframework.jdbc.."
-    };
-
-    /** The relocated HttpCore has cycles of its own. The jobs use the released values of the facades that they implement. */
+    /** The jobs use the released values of the facades that they implement. */
     @ArchTest
     static final ArchRule packagesHaveNoCycles = slices().matching("io.omnipaxos.(**)")
             .should()
             .beFreeOfCycles()
-            .ignoreDependency(resideInAPackage("io.omnipaxos.spring.http.core5.."), alwaysTrue())
             .ignoreDependency(resideInAPackage(JOBS + ".."), resideInAPackage("io.omnipaxos.spring.scheduling"));
 
     @ArchTest
@@ -132,27 +119,13 @@ class ArchitectureTests {
             .should()
             .bePublic();
 
-    /** The features extend the guards through {@code internal.guard} and {@code internal.transaction}. */
+    /** Maven keeps jobs and fences out of these modules, because a dependency on them would be a cycle. The JDK has SQL, though. */
     @ArchTest
-    static final ArchRule electionCodeKnowsNoJobFenceOrSql = noClasses()
-            .that()
-            .resideOutsideOfPackages(JOBS_FENCES_AND_SQL)
-            .and()
-            .resideOutsideOfPackages(
-                    "io.omnipaxos.internal.actions",
-                    "io.omnipaxos.internal.adapters",
-                    "io.omnipaxos.internal.aot",
-                    "io.omnipaxos.internal.dashboard",
-                    "io.omnipaxos.internal.diagnostics",
-                    "io.omnipaxos.internal.overview",
-                    "io.omnipaxos.spring.actuate",
-                    "io.omnipaxos.spring.autoconfigure",
-                    "io.omnipaxos.spring.metrics",
-                    "io.omnipaxos.spring.shedlock",
-                    "io.omnipaxos.spring.validation")
+    static final ArchRule electionCodeKnowsNoSql = noClasses()
+            .that(areIn("protocol|core|transport-http|spring"))
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(JOBS_FENCES_AND_SQL);
+            .resideInAnyPackage("java.sql", "javax.sql", "net.javacrumbs..", "org.springframework.jdbc..");
 
     /** The failure analyzers describe the properties, and no class depends on them. */
     @ArchTest
@@ -229,6 +202,11 @@ class ArchitectureTests {
             .dependOnClassesThat()
             .areAssignableTo(DirectFieldAccessor.class);
 
+    private static DescribedPredicate<JavaClass> areIn(String modules) {
+        String location = ".*/omnipaxos-(" + modules + ")(/target/|-\\d).*";
+        return describe("are in " + modules, type -> type.getSource().orElseThrow().getUri().toString().matches(location));
+    }
+
     private static ArchRule usesOnly(String layer, String... lower) {
         String[] allowed = Stream.concat(Stream.of(layer), Stream.of(lower))
                 .map(JOBS::concat)
@@ -240,12 +218,12 @@ class ArchitectureTests {
                 .dependOnClassesThat(resideInAPackage(JOBS + "..").and(not(resideInAnyPackage(allowed))));
     }
 
-    /** Leaves out the tests, also those in the test jars of other modules. */
+    /** Leaves out the relocated HttpCore and the tests, also those in the test jars of other modules. */
     static final class OnlyTheLibrary implements ImportOption {
 
         @Override
         public boolean includes(Location location) {
-            return location.matches(Repository.LIBRARY);
+            return location.matches(Repository.LIBRARY) && !location.contains("/core5/");
         }
     }
 }

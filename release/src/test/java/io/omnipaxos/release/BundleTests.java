@@ -12,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.NodeList;
 
 /** Runs the command in docs/internals/releasing.md, and checks the bundle against the requirements of Maven Central. */
@@ -37,6 +40,7 @@ class BundleTests {
     /** Never released, so no repository other than the bundle has it. */
     private static final String VERSION = "999.0.0";
 
+    private static final String LAST_RELEASE = "0.6.0";
     private static final String URL = "https://example.org/omnipaxos";
     private static final String BOM = "omnipaxos-bom";
     private static final String STARTER = "omnipaxos-spring-boot-starter";
@@ -44,16 +48,16 @@ class BundleTests {
     private static final List<String> JARS = List.of(
             "omnipaxos-autoconfigure",
             "omnipaxos-core",
+            "omnipaxos-protocol",
+            "omnipaxos-spring",
+            "omnipaxos-spring-actuator",
+            "omnipaxos-spring-adapters",
             STARTER,
             "omnipaxos-spring-boot-starter-test",
-            "omnipaxos-storage-contract",
-            "omnipaxos-spring",
             "omnipaxos-spring-jdbc",
             "omnipaxos-spring-jobs",
-            "omnipaxos-protocol",
-            "omnipaxos-spring-adapters",
             "omnipaxos-spring-redis",
-            "omnipaxos-spring-actuator",
+            "omnipaxos-storage-contract",
             TRANSPORT);
     private static final List<String> ARTIFACTS =
             Stream.concat(Stream.of(BOM), JARS.stream()).toList();
@@ -205,6 +209,28 @@ class BundleTests {
                 .noneMatch(name -> name.contains("/internal/") || name.contains("/core5/"))
                 .filteredOn(name -> name.matches("io/.*/[A-Z]\\w*\\.html"))
                 .containsExactlyInAnyOrderElementsOf(pages);
+    }
+
+    /** Classes move between the jars, but an application that names only one artifact must still find them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "transport-http", "storage-contract", "autoconfigure", "spring-boot-starter-test"})
+    void aReleasedArtifactBringsEveryClassThatItHad(String name) throws Exception {
+        String artifact = "omnipaxos-" + name;
+        Path released = Repository.release(LAST_RELEASE).resolve(artifact + "-" + LAST_RELEASE + ".jar");
+
+        assertThat(entries(released))
+                .filteredOn(entry -> entry.matches("io/omnipaxos/(?!internal/|.*/core5/)[^$]*\\.(class|sql)"))
+                .isNotEmpty()
+                .isSubsetOf(entriesWithDependencies(artifact));
+    }
+
+    private static Set<String> entriesWithDependencies(String artifact) throws Exception {
+        Set<String> entries = new HashSet<>(entries(file(artifact, ".jar")));
+        String required = "[groupId='io.omnipaxos' and scope='compile' and not(optional='true')]";
+        for (String dependency : pom(artifact, "dependencies/dependency" + required + "/artifactId")) {
+            entries.addAll(entriesWithDependencies(dependency));
+        }
+        return entries;
     }
 
     @Test
