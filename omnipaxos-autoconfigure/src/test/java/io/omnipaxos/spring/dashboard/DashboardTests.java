@@ -171,7 +171,7 @@ class DashboardTests {
     }
 
     private void start(String kind, String access) {
-        context = new SpringApplicationBuilder(Application.class)
+        context = new SpringApplicationBuilder(Application.class, PlainPasswords.class)
                 .run(
                         "--spring.autoconfigure.exclude=",
                         "--spring.main.banner-mode=off",

@@ -7,6 +7,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication.Type;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.security.config.Customizer;
@@ -22,6 +23,7 @@ import reactor.core.publisher.Mono;
 /** An application with one job. Its paths need a login, except for those in the properties {@code public} and {@code operators}. */
 @EnableAutoConfiguration
 @EnableScheduling
+@Import(PlainPasswords.class)
 class SecuredApplication {
 
     @Value("${public:/error}")
@@ -38,7 +40,7 @@ class SecuredApplication {
     @Bean
     UserDetailsService users() {
         return name -> User.withUsername(name)
-                .password("{noop}pass")
+                .password("pass")
                 .roles(name.toUpperCase(Locale.ROOT))
                 .build();
     }
