@@ -204,7 +204,9 @@ class ArchitectureTests {
 
     private static DescribedPredicate<JavaClass> areIn(String modules) {
         String location = ".*/omnipaxos-(" + modules + ")(/target/|-\\d).*";
-        return describe("are in " + modules, type -> type.getSource().orElseThrow().getUri().toString().matches(location));
+        return describe(
+                "are in " + modules,
+                type -> type.getSource().orElseThrow().getUri().toString().matches(location));
     }
 
     private static ArchRule usesOnly(String layer, String... lower) {

@@ -27,9 +27,10 @@ record Library(String version, List<Path> jars, int embeddedLevel, int databaseL
     }
 
     private static Library released(String version, int embeddedLevel, int databaseLevel) {
-        Path directory = Repository.release(version);
-        List<Path> jars = Stream.of("core", "transport-http", "autoconfigure", "spring-boot-starter-test")
-                .map(module -> directory.resolve("omnipaxos-" + module + "-" + version + ".jar"))
+        List<Path> jars = Stream.of(Repository.release(version).toFile().listFiles())
+                .map(File::toPath)
+                .filter(jar -> Repository.isLibrary(jar) && !jar.toString().contains("omnipaxos-storage-contract-"))
+                .sorted()
                 .toList();
         return new Library(version, jars, embeddedLevel, databaseLevel);
     }

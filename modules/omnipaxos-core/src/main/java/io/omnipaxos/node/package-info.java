@@ -1,5 +1,5 @@
 /**
- * The runtime of one member: the loop, the order of effects, admission and handover.
+ * A node for plain Java, with its settings, status and observers. {@link io.omnipaxos.node.OmniPaxosNode} assembles it.
  */
 @NullMarked
 package io.omnipaxos.node;

@@ -43,7 +43,8 @@ class RandomScenariosTest {
         } catch (Violation broken) {
             String found = broken.getMessage();
             throw new AssertionError(
-                    found + "\nrun it again with: ./mvnw -pl omnipaxos-core test -Dtest=RandomScenariosTest -Dseed="
+                    found + "\nrun it again with: ./mvnw -pl :omnipaxos-core -am test -Dtest=RandomScenariosTest"
+                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed="
                             + found.replaceAll("(?s)seed (-?\\d+).*", "$1"),
                     broken);
         }

@@ -49,8 +49,8 @@ class TranscriptTest {
         } else {
             assertThat(actual)
                     .as(
-                            "%s; if the change is meant, rewrite it and read the difference: ./mvnw -pl omnipaxos-core test"
-                                    + " -Dtest=TranscriptTest -Dtranscripts=rewrite",
+                            "%s; if the change is meant, rewrite it and read the difference: ./mvnw -pl :omnipaxos-core -am test"
+                                    + " -Dtest=TranscriptTest -Dtranscripts=rewrite -Dsurefire.failIfNoSpecifiedTests=false",
                             file.getFileName())
                     .isEqualTo(text);
         }
