@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldLease {
 
-    private static final Comparator<ClockReading> OLDEST_FIRST = Comparator.comparingLong(ClockReading::nanos);
+    /** By round, because the monotonic clock can show the same time before and after a suspension. */
+    private static final Comparator<Grant> OLDEST_FIRST = Comparator.comparingLong(Grant::round);
 
     private final Ballot ballot;
     private final long pid;
@@ -98,13 +99,9 @@ public final class HeldLease {
     }
 
     private Lease count(long fencingToken) {
-        ClockReading[] sent = new ClockReading[grants.size()];
-        int position = 0;
-        for (Grant grant : grants.values()) {
-            sent[position++] = grant.sentAt();
-        }
+        Grant[] sent = grants.values().toArray(new Grant[0]);
         Arrays.sort(sent, OLDEST_FIRST);
-        return new Lease(ballot, fencingToken, sent[sent.length - writeQuorum], terms.heldNanos());
+        return new Lease(ballot, fencingToken, sent[sent.length - writeQuorum].sentAt(), terms.heldNanos());
     }
 
     private record Grant(long round, ClockReading sentAt) {}
