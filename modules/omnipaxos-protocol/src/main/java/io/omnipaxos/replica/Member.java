@@ -264,7 +264,9 @@ final class Member {
         }
         leaders.settle();
         reconfiguration.settle();
-        electionAnswers.send(isEligible());
+        // A candidate that counted a stalled disk would wait for its promise, and keep those from standing that need
+        // none.
+        electionAnswers.send(isEligible() && (!own.isStalled() || isLed()));
     }
 
     /** See {@link Replica#expireLease}. */

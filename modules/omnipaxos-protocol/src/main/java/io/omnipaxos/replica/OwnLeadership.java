@@ -146,7 +146,7 @@ final class OwnLeadership {
 
     /** Whether the cool-down after giving leadership up is over, and the disk could store a promise. */
     boolean mayStandAgain() {
-        return parts.ticks() >= standsAgainAtTick && !isStalledFor(1);
+        return parts.ticks() >= standsAgainAtTick && !isStalled();
     }
 
     /**
@@ -174,7 +174,7 @@ final class OwnLeadership {
 
     /** Whether the disk and the state machine keep up with what is decided, so that leadership can be granted soon. */
     boolean keepsUp() {
-        return !applying.isBehind() && !isStalledFor(1) && !hasSlowDisk();
+        return !applying.isBehind() && !isStalled() && !hasSlowDisk();
     }
 
     private boolean hasSlowDisk() {
@@ -191,6 +191,11 @@ final class OwnLeadership {
                 slowUntilTick = 0;
             }
         }
+    }
+
+    /** Whether the write in progress has taken longer than an election timeout, so that a promise would wait too. */
+    boolean isStalled() {
+        return isStalledFor(1);
     }
 
     private boolean isStalledFor(int electionTimeouts) {
