@@ -1,0 +1,11 @@
+package io.omnipaxos.exploration;
+
+/** A broken invariant. */
+final class Violation extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+
+    Violation(String message) {
+        super(message);
+    }
+}
