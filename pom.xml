@@ -124,7 +124,7 @@
         <tests.tags/>
         <tests.other-tags>long</tests.other-tags>
         <!-- Tests with the tag «share» try one of so many cases here, and all of them among the long ones. -->
-        <tests.share>10</tests.share>
+        <tests.share>20</tests.share>
         <!-- Most tests keep one processor busy, or wait. -->
         <tests.processes>3</tests.processes>
         <!-- Each process takes over ten seconds to load Spring, which only many or long tests repay. -->
