@@ -59,6 +59,26 @@ class DiskStallTest {
         });
     }
 
+    /** The followers need not store a promise for it, so they still answer its election. */
+    @Test
+    @Tag("seeded")
+    void aLeaderThatIsCutOffBrieflyWhileItsFollowersAreStalledResumes() {
+        Share.forEachSeed(SEEDS, seed -> {
+            Simulation simulation = settled(seed, 3);
+            SimulatedNode leader = Clusters.leader(simulation);
+            stall(simulation, Clusters.others(simulation, leader), 3500);
+            simulation.run(timeouts(1.6));
+
+            perform(simulation, ActionKind.ISOLATE, leader.pid());
+            simulation.run(timeouts(0.8));
+            perform(simulation, ActionKind.HEAL);
+
+            assertThat(Clusters.runUntilLeader(simulation, 2)).isSameAs(leader);
+            simulation.run(timeouts(10));
+            assertThat(simulation.leaderships()).isEqualTo(1);
+        });
+    }
+
     @Test
     @Tag("seeded")
     void aLeaderWhoseDiskStaysStalledHandsOverToANodeWithAWorkingDisk() {

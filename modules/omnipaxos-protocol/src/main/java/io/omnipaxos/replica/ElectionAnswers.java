@@ -5,6 +5,7 @@ import io.omnipaxos.message.ElectionMessage.HeartbeatReply;
 import io.omnipaxos.message.ElectionMessage.KeepAliveReply;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * Sends what the election wants to send, signs of life only while this node may promise something. A leader counts them: one
@@ -20,15 +21,16 @@ final class ElectionAnswers {
         this.parts = parts;
     }
 
-    void send(boolean mayPromise) {
-        if (mayPromise && !heldBack.isEmpty()) {
+    /** @param mayCount whether the node with a pid may count on this node's promise */
+    void send(LongPredicate mayCount) {
+        if (!heldBack.isEmpty()) {
             // Before the present ones: of two answers to a round the later one counts.
-            heldBack.values().forEach(this::send);
-            heldBack.clear();
+            heldBack.values().stream().filter(out -> mayCount.test(out.to())).forEach(this::send);
+            heldBack.keySet().removeIf(mayCount::test);
         }
         parts.election().drainOutgoing().forEach(out -> {
             boolean signOfLife = out.message() instanceof HeartbeatReply || out.message() instanceof KeepAliveReply;
-            if (signOfLife && !mayPromise) {
+            if (signOfLife && !mayCount.test(out.to())) {
                 heldBack.put(out.to(), out);
             } else {
                 send(out);

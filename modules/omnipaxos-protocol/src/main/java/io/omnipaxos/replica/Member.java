@@ -264,9 +264,18 @@ final class Member {
         }
         leaders.settle();
         reconfiguration.settle();
-        // A candidate that counted a stalled disk would wait for its promise, and keep those from standing that need
-        // none.
-        electionAnswers.send(isEligible() && (!own.isStalled() || isLed()));
+        electionAnswers.send(this::mayBeCountedBy);
+    }
+
+    /**
+     * Whether a peer may count this node toward its quorum. A candidate that counted a stalled disk would wait for its promise, and
+     * keep a node with a working quorum from standing. The owner of the promised ballot has that promise already.
+     */
+    private boolean mayBeCountedBy(long peer) {
+        return isEligible()
+                && (!own.isStalled()
+                        || isLed()
+                        || peer == parts.paxos().promised().pid());
     }
 
     /** See {@link Replica#expireLease}. */
