@@ -200,7 +200,7 @@ final class Cluster {
     }
 
     boolean isHealthy() {
-        return network.isHealthy() && nodes.stream().allMatch(Node::isHealthy);
+        return network.isHealthy() && nodes.stream().allMatch(node -> node.isHealthy() && !node.isWithdrawn());
     }
 
     /** Ends every fault of a link, a process or a disk. Clocks keep their rates. */

@@ -76,6 +76,7 @@ record Disturbance(Kind kind, List<Long> pids) {
             case DELAY -> delay(cluster);
             case DRIFT -> drift(cluster);
             case CAMPAIGN -> onHost(cluster, Host::campaign);
+            case WITHDRAW -> onHost(cluster, Host::withdraw);
             case HANDOVER -> cluster.operator().handOver(pids.get(0));
             case EXTEND -> {
                 cluster.toggleExtendedLease();

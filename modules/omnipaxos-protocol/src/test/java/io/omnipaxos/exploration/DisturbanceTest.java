@@ -38,6 +38,7 @@ class DisturbanceTest {
         "suspend 2, 3",
         "cut 1-2 2-3, 3",
         "hold 2>1; +0 drop 2>3, 3",
+        "withdraw 3; +0 crash 2, 1",
         "handover 1, 1"
     })
     void theLeadershipMoves(String disturbances, long successor) {

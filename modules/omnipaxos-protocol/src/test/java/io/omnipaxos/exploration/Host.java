@@ -55,6 +55,7 @@ final class Host {
     private final List<Effects> unsynced = new ArrayList<>();
 
     private int ticksUntilCandidacy;
+    private boolean withdrawn;
     private boolean paused;
     private boolean stalled;
     private @Nullable Lease lease;
@@ -103,6 +104,10 @@ final class Host {
         return !paused && !stalled;
     }
 
+    boolean isWithdrawn() {
+        return withdrawn;
+    }
+
     /** Returns whether the replica is stepped at present. */
     boolean isStepping() {
         return !paused && !waitsForDisk();
@@ -143,13 +148,23 @@ final class Host {
         return !status().promise().equals(before);
     }
 
-    /** Ends a pause and a stall. */
+    boolean withdraw() {
+        boolean changes = !withdrawn && submit(new Input.Stand(false, node.now()));
+        withdrawn |= changes;
+        return changes;
+    }
+
+    /** Ends a pause, a stall and a withdrawal. */
     void resume() {
         paused = false;
         stalled = false;
         if (isWriting()) {
             sync();
             submit(new Input.Persisted(node.now()));
+        }
+        if (withdrawn) {
+            withdrawn = false;
+            submit(new Input.Stand(ticksUntilCandidacy == 0, node.now()));
         }
         readInbox();
     }
@@ -198,7 +213,7 @@ final class Host {
         }
         List<Input> inputs = new ArrayList<>(List.of(new Input.Tick(now)));
         if (ticksUntilCandidacy > 0 && --ticksUntilCandidacy == 0) {
-            inputs.add(new Input.Stand(true, now));
+            inputs.add(new Input.Stand(!withdrawn, now));
         }
         if (draining != null) {
             inputs.add(new Input.Release(draining.ballot(), draining.successor(), now));

@@ -28,6 +28,8 @@ enum Kind {
     DRIFT(Target.NODE),
     /** The node's election proposes a ballot without a reason. */
     CAMPAIGN(Target.NODE),
+    /** The node is no candidate any more, and still votes. */
+    WITHDRAW(Target.NODE),
     /** The leader is asked to hand over to the node, which may be itself. */
     HANDOVER(Target.NODE),
     /** The work begins or ceases to need the extended lease. */
@@ -38,7 +40,7 @@ enum Kind {
     REMOVE(Target.NODE),
     /** {@link #ADD} and {@link #REMOVE} in one membership change. */
     REPLACE(Target.NODE),
-    /** All links, processes and disks work again. */
+    /** All links, processes and disks work again, and withdrawn nodes are candidates. */
     HEAL(Target.NONE),
     /** Nothing happens. This only lets a schedule last longer. */
     WAIT(Target.NONE);

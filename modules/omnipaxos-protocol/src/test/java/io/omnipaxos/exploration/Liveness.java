@@ -12,7 +12,7 @@ import java.util.Set;
  * The end of every schedule, which checks progress in two phases:
  *
  * <ol>
- *   <li>While the faults last, a leader serves within the bound if one voter reaches a read quorum of voters. A delayed link
+ *   <li>While the faults last, a leader serves within the bound if one candidate reaches a read quorum of voters. A delayed link
  *       suspends this, because its latency is four times that for which the bounds are documented.
  *   <li>After all faults have healed, a leader serves within the bound, and every member votes, follows it and has its log.
  * </ol>
@@ -163,6 +163,7 @@ final class Liveness {
     private boolean hasHub(ClusterConfiguration configuration, List<Long> voters) {
         List<Long> members = voters.stream().filter(configuration::contains).toList();
         return members.stream()
+                .filter(hub -> !cluster.node(hub).isWithdrawn())
                 .anyMatch(hub -> members.stream()
                                 .filter(other -> cluster.network().connects(hub, other))
                                 .count()

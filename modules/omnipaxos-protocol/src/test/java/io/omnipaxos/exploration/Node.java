@@ -64,6 +64,10 @@ final class Node {
     }
 
     /** Returns whether the process is up and not paused, and its disk responds. */
+    boolean isWithdrawn() {
+        return host != null && host.isWithdrawn();
+    }
+
     boolean isHealthy() {
         return host != null && host.isHealthy();
     }
