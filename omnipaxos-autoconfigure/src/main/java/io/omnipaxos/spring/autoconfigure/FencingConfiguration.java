@@ -5,6 +5,7 @@ import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.fencing.FencingSettings;
 import io.omnipaxos.internal.fencing.LockState;
 import io.omnipaxos.internal.fencing.TestKit;
+import io.omnipaxos.internal.transaction.CommitChecks;
 import io.omnipaxos.internal.transaction.PersistenceContexts;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.NodeSettings;
@@ -131,6 +132,9 @@ class FencingConfiguration {
         @Override
         public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
             hints.resources().registerPattern("io/omnipaxos/spring/jdbc/*.sql");
+            hints.reflection()
+                    .registerType(
+                            TypeReference.of(CommitChecks.IMPLEMENTATION), MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
             for (String type : List.of(
                     "org.springframework.jdbc.datasource.ConnectionProxy",
                     "java.sql.Connection",

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.kinds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.internal.overview.OverviewHints;
+import io.omnipaxos.internal.transaction.CommitChecks;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.actuate.NodeDescription;
 import io.omnipaxos.spring.transport.FrameHandler;
@@ -31,7 +32,10 @@ class RuntimeHintsTests {
         }
 
         var reflection = RuntimeHintsPredicates.reflection();
-        assertThat(List.of(FrameHandler.class.getConstructor(), LowerCamelCaseStrategy.class.getConstructor()))
+        assertThat(List.of(
+                        FrameHandler.class.getConstructor(),
+                        LowerCamelCaseStrategy.class.getConstructor(),
+                        CommitChecks.PRESENT.orElseThrow().getClass().getDeclaredConstructor()))
                 .allMatch(constructor ->
                         reflection.onConstructorInvocation(constructor).test(generation.getRuntimeHints()));
         assertThat(Stream.concat(

@@ -39,7 +39,9 @@ public final class Suspensions {
      */
     public static boolean confirm(FencedLock lock) {
         if (lock.leaseState() == LeaseState.SUSPENDED
-                && CommitChecks.ALL.stream().anyMatch(checks -> checks.verifiesAtCommit(lock))) {
+                && CommitChecks.PRESENT
+                        .map(checks -> checks.verifiesAtCommit(lock))
+                        .orElse(false)) {
             return true;
         }
         return await(lock::leaseState) == LeaseState.HELD;

@@ -22,7 +22,7 @@ public final class CurrentTransaction {
 
     /** Makes the commit fail if the database would silently roll back instead. The message begins with {@code work}. */
     public static void failSilentRollback(String work) {
-        CommitChecks.ALL.forEach(checks -> checks.failSilentRollback(work));
+        CommitChecks.PRESENT.ifPresent(checks -> checks.failSilentRollback(work));
     }
 
     /** Runs the action before the commit of a writing transaction. Does nothing if there is none, or if it has committed. */
