@@ -126,11 +126,11 @@ enum Mutation {
             "lease/HeldLease", "sent[sent.length - writeQuorum]", "sent[sent.length - Math.max(1, writeQuorum - 1)]"),
     LEASE_NEVER_ENDS(
             "effect/Lease",
-            "return Math.max(passed, wallPassed) < durationNanos && passed - wallPassed <= durationNanos;",
+            "return passed < durationNanos && wallPassed <= wallLimit && passed - wallPassed <= durationNanos;",
             "return true;"),
     SUSPENSION_NOT_NOTICED(
             "effect/Lease",
-            "return Math.max(passed, wallPassed) < durationNanos && passed - wallPassed <= durationNanos;",
+            "return passed < durationNanos && wallPassed <= wallLimit && passed - wallPassed <= durationNanos;",
             "return passed < durationNanos;"),
     OWN_TAKEOVER_BESIDE_A_GRANT(
             "replication/SequencePaxos",

@@ -22,7 +22,9 @@ public record Lease(Ballot ballot, long fencingToken, ClockReading sentAt, long 
     public boolean holdsAt(ClockReading now) {
         long passed = now.nanos() - sentAt.nanos();
         long wallPassed = (now.wallMillis() - sentAt.wallMillis()) * NANOS_PER_MILLI;
-        return Math.max(passed, wallPassed) < durationNanos && passed - wallPassed <= durationNanos;
+        // The wall clock shows whole milliseconds, so almost one more can have passed.
+        long wallLimit = Math.max(0, durationNanos - NANOS_PER_MILLI);
+        return passed < durationNanos && wallPassed <= wallLimit && passed - wallPassed <= durationNanos;
     }
 
     /** Nanoseconds until it ends without renewal, not below 0. */

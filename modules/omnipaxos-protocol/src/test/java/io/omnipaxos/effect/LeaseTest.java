@@ -30,6 +30,14 @@ class LeaseTest {
     }
 
     @Test
+    void line5_theWallClockEndsItInTheMillisecondInWhichItCanEnd() {
+        Lease odd = new Lease(lease.ballot(), 4, lease.sentAt(), 500 * MILLI + 1);
+
+        assertThat(odd.holdsAt(after(100, 499))).isTrue();
+        assertThat(odd.holdsAt(after(100, 500))).isFalse();
+    }
+
+    @Test
     void line5_aWallClockThatJumpedBackByMoreThanTheLeaseEndsIt() {
         assertThat(lease.holdsAt(after(100, 100 - 500))).isTrue();
         assertThat(lease.holdsAt(after(100, 100 - 501))).isFalse();

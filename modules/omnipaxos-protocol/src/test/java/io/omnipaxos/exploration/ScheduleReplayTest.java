@@ -16,6 +16,8 @@ class ScheduleReplayTest {
     private static final List<String> RECORDED = List.of(
             // The leader sends two heartbeats at the same monotonic time, one before and one after a suspension.
             "3/2/2: +0 extend; +0 suspend 2",
+            // The lease of a suspended leader ends between two milliseconds of its wall clock.
+            "3/2/2: +0 cut 1-2; +6 campaign 1; +1 wait; +0 suspend 2; +0 drift 2",
             // The preferred successor reaches a read quorum only if it counts a node that cannot store a promise.
             "5/4/2: +0 drop 5>3; +0 stall 2");
 

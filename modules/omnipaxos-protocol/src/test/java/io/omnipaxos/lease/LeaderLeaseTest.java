@@ -96,9 +96,9 @@ class LeaderLeaseTest {
         node.advance(400 * MILLI).receive(2, grantOf(heartbeat, 1));
 
         assertThat(HELD).isLessThanOrEqualTo((long) (LEASE * 0.99 / 1.01));
-        node.advance(HELD - 400 * MILLI - 1);
+        node.advance(HELD - 400 * MILLI - MILLI);
         assertThat(node.isLeader()).isTrue();
-        node.advance(1);
+        node.advance(MILLI);
         assertThat(node.isLeader()).isFalse();
     }
 
@@ -111,9 +111,9 @@ class LeaderLeaseTest {
 
         node.receive(2, grantOf(early, 1));
 
-        node.advance(HELD - 300 * MILLI - 1);
+        node.advance(HELD - 300 * MILLI - MILLI);
         assertThat(node.isLeader()).isTrue();
-        node.advance(1);
+        node.advance(MILLI);
         assertThat(node.isLeader()).isFalse();
     }
 
