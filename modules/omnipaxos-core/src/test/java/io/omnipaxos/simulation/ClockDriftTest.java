@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 @QuietNodes
 class ClockDriftTest {
 
-    private static final long SEEDS = Share.of(200);
+    private static final long ALL_SEEDS = 200;
+    private static final long SEEDS = Share.of(ALL_SEEDS);
     private static final double FAR_BEYOND = 0.4;
 
     @Test
@@ -32,7 +33,7 @@ class ClockDriftTest {
     @Test
     void farBeyondTheBoundTwoLeasesAreFound() {
         Violation found = null;
-        for (long seed = 0; seed < SEEDS && found == null; seed++) {
+        for (long seed = 0; seed < ALL_SEEDS && found == null; seed++) {
             found = violation(seed, FAR_BEYOND);
         }
         assertThat(found).hasMessageContaining("two leases at once");

@@ -553,7 +553,7 @@ class JobTimingTests {
     @Tag("seeded")
     void underRandomFaultsEveryTimeStartsOnceOrIsAmongThePassedTimes() {
         Set<Reason> reasons = new HashSet<>();
-        Share.forEachSeed(60, seed -> new FaultyRun(seed).check().forEach(times -> reasons.add(times.reason())));
+        Share.forEachSeed(120, seed -> new FaultyRun(seed).check().forEach(times -> reasons.add(times.reason())));
         if (Share.hasDefaultSeeds()) {
             assertThat(reasons).contains(Reason.NO_LEADER, Reason.PREVIOUS_RUN, Reason.PAUSED, Reason.DISABLED);
         }
