@@ -73,7 +73,7 @@ class MixedVersionsIT {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("update")
     void thePreviousReleaseIsUpdatedAndRolledBack() throws IOException {
         updateAndRollBack(PREVIOUS_RELEASE);
     }
