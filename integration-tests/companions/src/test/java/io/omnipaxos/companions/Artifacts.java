@@ -1,6 +1,6 @@
 package io.omnipaxos.companions;
 
-import java.io.File;
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -66,8 +66,7 @@ final class Artifacts {
         }
         List<URL> files = new ArrayList<>();
         Set<String> missing = new HashSet<>(needed);
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            Path file = Path.of(entry);
+        for (Path file : Repository.classPath().toList()) {
             if (needed.contains(artifactOf(file))) {
                 files.add(file.toUri().toURL());
                 missing.remove(artifactOf(file));

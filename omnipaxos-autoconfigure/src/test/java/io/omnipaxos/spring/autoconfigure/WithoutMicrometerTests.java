@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.node.RestartableNode;
-import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +46,9 @@ class WithoutMicrometerTests {
 
     private static URL[] classPath() throws Exception {
         List<URL> urls = new ArrayList<>();
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-            if (!entry.contains("micrometer") && !entry.contains("prometheus")) {
-                urls.add(new File(entry).toURI().toURL());
+        for (Path entry : Repository.classPath().toList()) {
+            if (!entry.toString().contains("micrometer") && !entry.toString().contains("prometheus")) {
+                urls.add(entry.toUri().toURL());
             }
         }
         return urls.toArray(URL[]::new);

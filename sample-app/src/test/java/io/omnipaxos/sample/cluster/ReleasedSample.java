@@ -1,7 +1,6 @@
 package io.omnipaxos.sample.cluster;
 
 import io.omnipaxos.fixtures.Repository;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,10 +22,8 @@ public final class ReleasedSample {
 
     /** The arguments of {@code java} that start it. */
     public static List<String> command(String version) {
-        Stream<Path> thirdParties = Stream.of(
-                        System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> entry.endsWith(".jar"))
-                .map(Path::of)
+        Stream<Path> thirdParties = Repository.classPath()
+.filter(entry -> entry.toString().endsWith(".jar"))
                 // The released samples would not start with JDBC auto-configuration and no database.
                 .filter(jar -> !jar.getFileName().toString().matches("(omnipaxos|sample-app|spring-boot-jdbc)-.*"));
         List<String> classPath = Stream.of(jarsIn(Repository.release(version)), jarsIn(LIBRARIES), thirdParties)

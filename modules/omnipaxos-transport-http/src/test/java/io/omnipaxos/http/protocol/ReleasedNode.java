@@ -1,7 +1,6 @@
 package io.omnipaxos.http.protocol;
 
 import io.omnipaxos.fixtures.Repository;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
@@ -94,9 +93,8 @@ final class ReleasedNode implements AutoCloseable {
     private static URL[] classPath(String version) {
         List<Path> paths = new ArrayList<>(jarsIn(Repository.release(version)));
 
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> entry.endsWith(".jar"))
-                .map(Path::of)
+        Repository.classPath()
+.filter(entry -> entry.toString().endsWith(".jar"))
                 .filter(jar -> !jar.getFileName().toString().startsWith("omnipaxos-"))
                 .forEach(paths::add);
         return paths.stream().map(ReleasedNode::url).toArray(URL[]::new);
