@@ -3,6 +3,7 @@ package io.omnipaxos.admission;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.Interrupter;
+import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.internal.token.TokenRenewal;
@@ -144,8 +145,8 @@ public final class Admissions {
             Running outermost = surrounding.outermost;
             work.outermost = outermost == null ? surrounding : outermost;
         }
-        work.fencingToken = present.fencingToken();
         work.admittedNanos = clock.nanos();
+        work.fencingToken = present.fencingToken();
         work.ballot = present.ballot();
         // A drain may have waited for it as long as that was not known.
         completeDrained();
@@ -293,6 +294,7 @@ public final class Admissions {
         private volatile Ballot ballot = Ballot.NONE;
         private volatile long admittedNanos;
         private volatile @Nullable Running outermost;
+        private volatile @Nullable Object job;
         private volatile boolean abandonsNested;
         private volatile boolean continuous;
         private volatile boolean dependsOnToken;
@@ -315,6 +317,22 @@ public final class Admissions {
         @Override
         public boolean isAwaited() {
             return !over && !isAbandoned() && !isContinuous();
+        }
+
+        @Override
+        public long ageNanos(long nowNanos) {
+            return fencingToken == 0 ? 0 : nowNanos - admittedNanos;
+        }
+
+        @Override
+        public void setJob(Object ofRun) {
+            job = ofRun;
+        }
+
+        @Override
+        public @Nullable Object job() {
+            Running outer = outermost;
+            return outer == null ? job : outer.job;
         }
 
         @Override
@@ -415,7 +433,11 @@ public final class Admissions {
             Interrupter enclosing = before == null ? null : before.interrupterOfNested(fencingToken);
             Interrupter used = enclosing == null ? new Interrupter(Thread.currentThread()) : enclosing;
             // Work that is not nested hides nothing, and skips the second binding.
-            Scope scope = WorkContext.current().isEmpty() ? key.bind(this) : Nesting.enter(this, key.bind(this));
+            boolean nested = !WorkContext.current().isEmpty();
+            Scope scope = nested ? Nesting.enter(this, key.bind(this)) : key.bind(this);
+            if (nested) {
+                WorkUnits.begin(scope, () -> false);
+            }
             occupy(Thread.currentThread(), used);
             return () -> {
                 occupy(null, null);
@@ -423,6 +445,9 @@ public final class Admissions {
                 if (enclosing == null) {
                     // Work that took no notice of it must not leave it to what the thread does next.
                     used.endAndClear();
+                }
+                if (nested) {
+                    WorkUnits.end(scope);
                 }
             };
         }

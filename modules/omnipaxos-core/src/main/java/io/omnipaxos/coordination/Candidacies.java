@@ -1,6 +1,7 @@
 package io.omnipaxos.coordination;
 
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.service.session.SessionCommand.Candidacy;
 import java.util.HashSet;
 import java.util.Map;
@@ -20,9 +21,8 @@ final class Candidacies {
     private @Nullable Attachment attachment;
     private Predicate<String> restriction = name -> true;
     private boolean stands;
-    private boolean lastResort;
-    private boolean slowDisk;
-    private boolean admitting;
+    private Eligibility.ForNames assessed = Eligibility.ForNames.ELIGIBLE;
+    private volatile boolean admitting;
 
     Candidacies(Map<String, Placement> placements) {
         this.placements = placements;
@@ -32,8 +32,7 @@ final class Candidacies {
         attachment = started;
         admitting = true;
         stands = false;
-        lastResort = false;
-        slowDisk = false;
+        assessed = Eligibility.ForNames.ELIGIBLE;
     }
 
     void detach() {
@@ -68,17 +67,11 @@ final class Candidacies {
         return !admitting;
     }
 
-    // Each of the following five returns whether it has changed anything.
+    // Each of the following four returns whether it has changed anything.
 
-    boolean setLastResort(boolean isLastResort) {
-        boolean changes = lastResort != isLastResort;
-        lastResort = isLastResort;
-        return changes;
-    }
-
-    boolean setSlowDisk(boolean isSlow) {
-        boolean changes = slowDisk != isSlow;
-        slowDisk = isSlow;
+    boolean setEligibility(Eligibility.ForNames latest) {
+        boolean changes = !assessed.equals(latest);
+        assessed = latest;
         return changes;
     }
 
@@ -107,11 +100,15 @@ final class Candidacies {
         return allowed.isEmpty() || allowed.contains(pid());
     }
 
-    Candidacy of(String name) {
+    /** @param held a node that is starting keeps such a name, because its runners may rely on that */
+    Candidacy of(String name, boolean held) {
         if (!admitting || !keeps(name)) {
             return Candidacy.NONE;
         }
-        if (isLastResort(name)) {
+        // A key has no task, and is declared only once the application has started.
+        boolean lastChoice = !KeyNames.isInternal(name)
+                && ((assessed.starting() && !held) || assessed.stuck().contains(name));
+        if (lastChoice || mustMove(name)) {
             return Candidacy.LAST_RESORT;
         }
         boolean isPreferred =
@@ -119,8 +116,9 @@ final class Candidacies {
         return isPreferred ? Candidacy.PREFERRED : Candidacy.CANDIDATE;
     }
 
-    boolean isLastResort(String name) {
-        return lastResort || slowDisk || idle.contains(name);
+    /** Returns whether this node hands a name over to any ordinary candidate, without waiting for it to be idle. */
+    boolean mustMove(String name) {
+        return assessed.unhealthy() || idle.contains(name);
     }
 
     private Placement placement(String name) {

@@ -241,7 +241,7 @@ final class NamedLeadership implements Grantor {
             answer(next == null ? 0 : next.pid());
             move = null;
         }
-        Candidacy candidacy = declared ? names.candidacies.of(name) : Candidacy.NONE;
+        Candidacy candidacy = declared ? names.candidacies.of(name, token > endedToken) : Candidacy.NONE;
         wanted = candidacy != Candidacy.NONE;
         if (grant != null && !names.candidacies.keeps(name)) {
             drain(0, false, "this node is no longer a candidate");

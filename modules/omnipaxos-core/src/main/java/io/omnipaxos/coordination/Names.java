@@ -1,7 +1,9 @@
 package io.omnipaxos.coordination;
 
 import io.omnipaxos.effect.ClockReading;
+import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.service.session.NameTable;
@@ -61,6 +63,7 @@ final class Names {
     private final Set<NamedLeadership> lingering = new LinkedHashSet<>();
 
     private volatile @Nullable Attachment attachment;
+    private Eligibility eligibility = new Eligibility(NodeDirectory.NONE);
 
     /** Whether this node was a member when the names were last compared with the table. */
     private boolean member;
@@ -210,7 +213,7 @@ final class Names {
 
     /** Returns whether this node holds a name only as a last resort, and another node would take it. */
     boolean shouldStepAside(String name, SessionLease own) {
-        return candidacies.isLastResort(name)
+        return candidacies.mustMove(name)
                 && table().candidates(name).entrySet().stream()
                         .anyMatch(other -> other.getKey() != own.id() && other.getValue() != Candidacy.LAST_RESORT);
     }
@@ -253,8 +256,13 @@ final class Names {
         return all().noneMatch(leadership -> leadership.isHeld() || leadership.hasWork());
     }
 
+    @SuppressWarnings("deprecation")
     void attach(Attachment started) {
         attachment = started;
+        eligibility = started.log instanceof Eligibility.Provider node
+                ? node.eligibility()
+                : new Eligibility(NodeDirectory.NONE);
+        eligibility.watchDisk(started.log::hasSlowDisk);
         candidacies.attach(started);
         scheduled = false;
         sending = false;
@@ -265,11 +273,17 @@ final class Names {
 
     void stand(boolean isCandidate) {
         candidacies.stand(isCandidate);
+        assess();
         allChanged();
     }
 
     void stepAside(boolean aside) {
-        if (candidacies.setLastResort(aside)) {
+        eligibility.setStepsAside(aside);
+        assess();
+    }
+
+    private void assess() {
+        if (candidacies.setEligibility(eligibility.forNames())) {
             allChanged();
         }
     }
@@ -484,16 +498,12 @@ final class Names {
         if (session != null && session.held() != null && !sending) {
             rebalancer.tick(coordinator.table(), session.id(), current.host.nanos());
         }
-        watchDisk(current, session);
-    }
-
-    @SuppressWarnings("deprecation")
-    private void watchDisk(Attachment current, @Nullable SessionLease session) {
-        boolean slow = current.log.hasSlowDisk();
+        assess();
         long interval = DISK_PROBE_INTERVAL * current.node.electionTimeout().toNanos();
-        if (candidacies.setSlowDisk(slow)) {
-            allChanged();
-        } else if (slow && session != null && !sending && current.host.nanos() - sentAtNanos >= interval) {
+        if (eligibility.hasSlowDisk()
+                && session != null
+                && !sending
+                && current.host.nanos() - sentAtNanos >= interval) {
             send(current, session);
         }
     }

@@ -15,7 +15,13 @@ sealed interface Change {
             long session,
             boolean candidate,
             Participant participant,
-            @Nullable NodeProfile profile) implements Change {}
+            @Nullable NodeProfile profile) implements Change {
+
+        /** Orders the claims of a vacant leadership: by priority, but after all others if it is the last choice. */
+        long rank() {
+            return participant.priority() - (profile != null && profile.lastChoice() ? 1L << Integer.SIZE : 0);
+        }
+    }
 
     /** Closes a session whose row is gone, and releases its names. */
     record Close(long session) implements Change {}

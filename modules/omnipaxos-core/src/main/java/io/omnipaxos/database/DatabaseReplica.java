@@ -593,7 +593,7 @@ public final class DatabaseReplica {
         }
         Sessions.Assignment leadership = sessions.leadership();
         Release released = release;
-        if (leadership == null && own.candidate() && mayClaim(sessions)) {
+        if (leadership == null && own.candidate() && mayClaim(sessions, own)) {
             changes.add(new Change.Assign(Sessions.LEADERSHIP, own.session()));
         } else if (leadership != null
                 && leadership.session() == own.session()
@@ -603,12 +603,13 @@ public final class DatabaseReplica {
         return changes;
     }
 
-    /** Each higher priority gets two polls to claim first. */
-    private boolean mayClaim(Sessions sessions) {
+    /** Each higher rank gets two polls to claim first. */
+    private boolean mayClaim(Sessions sessions, Change.Open own) {
         long higher = sessions.open().values().stream()
                 .filter(Change.Open::candidate)
-                .mapToInt(open -> open.participant().priority())
-                .filter(priority -> priority > self.priority())
+                .filter(open -> open.session() != own.session())
+                .mapToLong(Change.Open::rank)
+                .filter(rank -> rank > own.rank())
                 .distinct()
                 .count();
         long now = clock.nanos();

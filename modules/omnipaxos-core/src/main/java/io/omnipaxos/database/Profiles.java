@@ -28,10 +28,12 @@ final class Profiles {
     @Nullable
     NodeProfile own(Sessions sessions, long ownSession) {
         Set<Long> open = sessions.open().keySet();
-        if (!informed.contains(ownSession) || !informed.containsAll(open)) {
+        NodeProfile latest = directory.ownProfile();
+        boolean changed = own != null && latest != null && own.lastChoice() != latest.lastChoice();
+        if (changed || !informed.contains(ownSession) || !informed.containsAll(open)) {
             informed = new HashSet<>(open);
             informed.add(ownSession);
-            own = directory.ownProfile();
+            own = latest;
         }
         return own;
     }

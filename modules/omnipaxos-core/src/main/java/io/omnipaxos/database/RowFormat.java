@@ -167,6 +167,9 @@ final class RowFormat {
                 EntryEncoding.putText(target, profile.name());
                 EntryEncoding.putText(target, profile.applicationVersion());
                 target.putLong(profile.incarnation()).putLong(profile.uptimeMillis());
+                if (profile.lastChoice()) {
+                    target.put((byte) 1);
+                }
             }
         } else if (change instanceof Change.Close close) {
             target.put(CLOSE).putLong(close.session());
@@ -203,7 +206,9 @@ final class RowFormat {
                                         EntryEncoding.getText(entry),
                                         EntryEncoding.getText(entry),
                                         entry.getLong(),
-                                        entry.getLong())
+                                        entry.getLong(),
+                                        entry.hasRemaining() && entry.get() != 0,
+                                        null)
                                 : null);
             case CLOSE -> new Change.Close(entry.getLong());
             case ASSIGN -> new Change.Assign(EntryEncoding.getText(entry), entry.getLong());

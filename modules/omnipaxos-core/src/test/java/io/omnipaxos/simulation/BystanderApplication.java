@@ -6,7 +6,6 @@ import io.omnipaxos.apply.Service;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
-import io.omnipaxos.internal.tenure.IdleWait;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.token.AdmittedWork;
@@ -87,7 +86,6 @@ final class BystanderApplication implements SimulatedApplication {
     private OmniPaxosNode node;
     private FencedLock lock;
     private LongRun task;
-    private IdleWait failback;
     private int revocations;
     private boolean stopping;
 
@@ -141,10 +139,10 @@ final class BystanderApplication implements SimulatedApplication {
         SimulatedApplication.super.start(node);
         keepLock();
         failBack();
-        schedule(Job.SHORT);
-        schedule(Job.NAMED);
+        schedule(Job.SHORT, new Object());
+        schedule(Job.NAMED, new Object());
         for (int job = 0; job < shared.longJobs(); job++) {
-            schedule(Job.FENCED);
+            schedule(Job.FENCED, new Object());
         }
     }
 
@@ -209,33 +207,38 @@ final class BystanderApplication implements SimulatedApplication {
 
     private void failBack() {
         long target = shared.failbackTarget();
-        if (target == 0 || target == process.pid() || !QuietChecks.isLeader(local())) {
-            failback = null;
-        } else if (failback == null) {
-            failback = new IdleWait(local(), process.nanos());
-        } else if (failback.isOver()) {
-            CompletableFuture<?> unused =
-                    grantor().failBack(target, failback, process.nanos(), () -> shared.write(node));
-            failback = null;
+        if (target != 0
+                && target != process.pid()
+                && QuietChecks.isLeader(local())
+                && grantor().isIdleFor(target)) {
+            CompletableFuture<?> unused = grantor()
+                    .failBack(target, () -> shared.write(node))
+                    .whenComplete((given, failure) -> process.after(timeouts(4), this::failBack));
+            return;
         }
         process.after(POLL, this::failBack);
     }
 
-    private void schedule(Job job) {
+    private void schedule(Job job, Object timer) {
         // Three long jobs follow each other so closely that their runs nearly always overlap.
         Duration delay = job == Job.FENCED
                 ? timeouts(random.nextDouble(0.2, shared.longJobs() == 3 || random.nextBoolean() ? 3 : 24))
                 : timeouts(random.nextDouble(1.9, 2.1));
-        process.after(delay, () -> begin(job));
+        process.after(delay, () -> begin(job, timer));
     }
 
-    private void begin(Job job) {
+    private void begin(Job job, Object timer) {
         Leadership leadership = job == Job.NAMED ? name : node.leadership();
         if (!QuietChecks.isLeader(leadership)) {
-            schedule(job);
+            schedule(job, timer);
+            return;
+        }
+        if (job != Job.NAMED && grantor().holdsBack(timer)) {
+            process.after(POLL, () -> begin(job, timer));
             return;
         }
         LongRun admitted = job == Job.FENCED ? LongRun.fenced(leadership) : new LongRun(leadership);
+        admitted.work().setJob(timer);
         if (job == Job.SHORT) {
             admitted.work().setLongAfter(AdmittedWork.SHORT_RUN);
             admitted.work().dependOnToken();
@@ -252,7 +255,7 @@ final class BystanderApplication implements SimulatedApplication {
         if (steps == 0 || run.failure != null) {
             run.admitted.end();
             run.over = true;
-            schedule(run.job);
+            schedule(run.job, run.admitted.work().job());
             return;
         }
         Function<OmniPaxosNode, CompletableFuture<?>> call =
@@ -271,6 +274,6 @@ final class BystanderApplication implements SimulatedApplication {
     }
 
     private ClusterLeadership grantor() {
-        return (ClusterLeadership) local().grantor();
+        return ClusterLeadership.of(local());
     }
 }

@@ -8,7 +8,6 @@ import io.omnipaxos.simulation.BystanderApplication.Job;
 import io.omnipaxos.simulation.BystanderApplication.Run;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,22 +37,8 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
     private static final Duration FAILOVER_IN_A_LONG_RUN = Duration.ofMillis(4500);
     private static final Duration SURVIVED_PAUSE = Duration.ofSeconds(3);
 
-    /** A violation of the rule that the library still has. */
-    enum KnownDefect {
-        /** If runs always overlap, a failback admits no work until all of them have ended. */
-        FAILBACK_STOPS_OTHER_WORK(77),
-        /** A readmission does the same. */
-        READMISSION_STOPS_OTHER_WORK(9),
-        /** A failback or a readmission that begins just after a disk has stalled leaves the cluster without a leader until it recovers. */
-        CHANGE_WAITS_FOR_A_STALLED_DISK(170);
-
-        /** A seed that shows it. */
-        final long seed;
-
-        KnownDefect(long seed) {
-            this.seed = seed;
-        }
-    }
+    /** A failback or a readmission begins within this time of a successful write. */
+    private static final Duration AFTER_A_WRITE = Duration.ofMillis(300);
 
     private enum Event {
         CRASH,
@@ -68,7 +53,6 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
     }
 
     private final SplittableRandom random;
-    private final Set<KnownDefect> tolerated;
     private final Simulation simulation;
     private final int size;
     private final int longJobs;
@@ -85,7 +69,6 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
     private final Map<Long, Integer> revocations = new HashMap<>();
     private Duration allowedStandstill = HANDOVER;
     private Duration workedAt = Duration.ZERO;
-    private Duration idleSince = Duration.ZERO;
     private Duration fencedAt = Duration.ofDays(-1);
     private Duration preferredStruckAt = Duration.ZERO;
     private Duration callsMayFailUntil = Duration.ZERO;
@@ -95,9 +78,8 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
     private long writes;
     private long finishedRuns;
 
-    BystanderSimulation(long seed, Set<KnownDefect> tolerated) {
+    BystanderSimulation(long seed) {
         this.random = new SplittableRandom(~seed);
-        this.tolerated = tolerated;
         size = random.nextInt(3) == 0 ? 5 : 3;
         longJobs = List.of(0, 0, 1, 1, 2, 3).get(random.nextInt(6));
         preferred = random.nextInt(size + 1);
@@ -116,8 +98,7 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
 
     /** Runs seeds, fails at the first one with a violation, and returns how many runs have finished. */
     public static long run(long from, long count, int threads) {
-        return SessionSimulation.sum(
-                from, count, threads, seed -> new BystanderSimulation(seed, EnumSet.allOf(KnownDefect.class)).run());
+        return SessionSimulation.sum(from, count, threads, seed -> new BystanderSimulation(seed).run());
     }
 
     long run() {
@@ -246,8 +227,10 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
             // The drain of a readmission can begin and end between two samples.
             boolean changing = applications.values().stream().anyMatch(BystanderApplication::isDraining)
                     || (leader() == 0 && !simulation.allMembersVote());
-            if (changing && !handoverRequested) {
-                tolerate(KnownDefect.CHANGE_WAITS_FOR_A_STALLED_DISK);
+            // A stall that strikes during a change delays it, as it does any handover.
+            if (changing
+                    && !handoverRequested
+                    && simulation.now().compareTo(end.minus(length).plus(AFTER_A_WRITE)) <= 0) {
                 allowedStandstill = length.plus(FAILOVER);
                 callsMayFailUntil = end.plus(FAILOVER);
             }
@@ -345,20 +328,10 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
         // A requested handover waits for the running work, and admits no other.
         if (running.stream().anyMatch(node -> node.runsTask() || (handoverRequested && node.isDraining()))) {
             workedAt = now;
-            idleSince = now;
             return;
         }
         boolean extended = workedAt.minus(fencedAt).compareTo(timeouts(5.5)) < 0;
         Duration allowed = extended && allowedStandstill.equals(FAILOVER) ? FAILOVER_IN_A_LONG_RUN : allowedStandstill;
-        if (running.stream().anyMatch(BystanderApplication::isSparingRuns)) {
-            if (now.minus(idleSince).compareTo(HANDOVER) > 0) {
-                tolerate(
-                        simulation.allMembersVote()
-                                ? KnownDefect.FAILBACK_STOPS_OTHER_WORK
-                                : KnownDefect.READMISSION_STOPS_OTHER_WORK);
-            }
-            workedAt = now;
-        }
         if (now.minus(workedAt).compareTo(allowed) > 0) {
             require(false, "the leader's work stands still for more than " + allowed.toMillis() + " ms");
         }
@@ -385,10 +358,6 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
             victims.addAll(applications.keySet());
             allowedStandstill = FAILOVER_IN_A_LONG_RUN.plus(FAILOVER);
         }
-    }
-
-    private void tolerate(KnownDefect defect) {
-        require(tolerated.contains(defect), defect.name());
     }
 
     private void require(boolean holds, String otherwise) {

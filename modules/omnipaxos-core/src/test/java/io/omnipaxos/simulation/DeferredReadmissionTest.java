@@ -40,7 +40,8 @@ class DeferredReadmissionTest {
     @Test
     void waitIsShownAndEndsWithTheRun() {
         assertThat(isReadmitted()).isFalse();
-        assertThat(leader.node().clusterStatus().advice()).contains("running work", "reconfigure");
+        assertThat(leader.node().clusterStatus().advice())
+                .contains("running work", "tolerate no failure", "reconfigure");
 
         run.end();
         simulation.run(timeouts(3));

@@ -4,7 +4,6 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.internal.runtime.ClusterLeadership;
-import io.omnipaxos.internal.tenure.IdleWait;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +22,6 @@ class FailbackHandoverTest {
     private final Simulation simulation = cluster.simulation;
     private final List<String> records = new ArrayList<>();
     private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
-    private SimulatedProcess process;
     private SimulatedNode leader;
     private SimulatedNode preferred;
     private LocalLeadership local;
@@ -31,17 +29,8 @@ class FailbackHandoverTest {
 
     @BeforeEach
     void start() {
-        List<SimulatedProcess> processes = new ArrayList<>();
-        cluster.otherServices = started -> {
-            processes.add(started);
-            return List.of();
-        };
         cluster.start();
         leader = Clusters.leader(simulation);
-        process = processes.stream()
-                .filter(started -> started.pid() == leader.pid())
-                .findAny()
-                .orElseThrow();
         preferred = Clusters.others(simulation, leader).get(0);
         local = (LocalLeadership) leader.node().leadership();
         leadership = (ClusterLeadership) local.grantor();
@@ -83,7 +72,7 @@ class FailbackHandoverTest {
         SimulatedNode next = Clusters.leader(simulation);
         assertThat(next).isNotSameAs(leader);
         assertThat(records).isEqualTo(choice ? List.of("choice " + next.pid()) : List.of());
-        assertThat(leadership.isHealthy()).isEqualTo(choice);
+        assertThat(leadership.eligibility().mayTakeOverFrom(next.pid())).isEqualTo(choice);
     }
 
     @Test
@@ -128,9 +117,7 @@ class FailbackHandoverTest {
     }
 
     private void failBack() {
-        long now = process.nanos();
-        CompletableFuture<?> unused =
-                leadership.failBack(preferred.pid(), new IdleWait(local, now), now, () -> write("failback"));
+        CompletableFuture<?> unused = leadership.failBack(preferred.pid(), () -> write("failback"));
     }
 
     private void handOver(String cause) {

@@ -259,7 +259,7 @@ enum Mutation {
 
     // names and locks
     SESSION_SLOW_LEADER_KEEPS_LEADING("replica/OwnLeadership", "        handOverIfSlow();\n", ""),
-    SESSION_STALLED_LEADER_KEEPS_LEADING("replica/OwnLeadership", "isStalledFor(HANDOVER_AFTER_STALL)", "false"),
+    SESSION_STALLED_LEADER_KEEPS_LEADING("replica/NodeHealth", "isStalledFor(HANDOVER_AFTER_STALL)", "false"),
     SESSION_QUEUED_WRITE_COUNTS_AS_DURABLE(
             "internal/embedded/ReplicaStepper", "persisted = !isWriting();", "persisted = true;"),
     SESSION_FAILED_CLOSE_NOT_REPEATED(
@@ -471,15 +471,15 @@ enum Mutation {
     LONG_WORK_LATER_ORDINARY_GRANT_COUNTS("replica/LeaseExtension", " && answer.round() <= lastRound", ""),
     LONG_WORK_EXTENSION_NEVER_ENDS(
             "replica/OwnLeadership",
-            "return parts.workload().needsExtendedLease()",
-            "return current.extension().isRequested() || parts.workload().needsExtendedLease()"),
+            "return parts.leaseWorkload().needsExtendedLease()",
+            "return current.extension().isRequested() || parts.leaseWorkload().needsExtendedLease()"),
     LONG_WORK_GRACE_QUORUM_OMITS_SELF("replica/OutageGrace", "others + 1 >=", "others >="),
-    LONG_WORK_OVERLAP_WAITS_FOREVER("internal/tenure/IdleWait", " || ++generations > GENERATIONS", ""),
-    LONG_WORK_DRAIN_SPARES_NO_RUN("internal/embedded/LeaderWorkload", "leadership.spareRuns(current, now);", ""),
+    LONG_WORK_OVERLAP_WAITS_FOREVER("internal/tenure/IdleWait", "generations >= GENERATIONS", "false"),
+    LONG_WORK_DRAIN_SPARES_NO_RUN("internal/embedded/MembershipChanges", "leadership.spareRuns();", ""),
     LONG_WORK_WAIT_IGNORES_STOPPING_VOTER("replica/Reconfiguration", " && !isQuorumLeaving()", ""),
     LONG_WORK_DRAIN_IGNORES_STOPPING_VOTER(
             "replica/Reconfiguration", "} else if (isQuorumLeaving()) {", "} else if (false) {"),
-    LONG_WORK_REQUESTED_CHANGE_WAITS("internal/embedded/LeaderWorkload", "requested || ", ""),
+    LONG_WORK_REQUESTED_CHANGE_WAITS("internal/embedded/MembershipChanges", "requested || ", ""),
     BYSTANDER_SESSION_SHORTER_THAN_THE_GRACE(
             "internal/timing/Timings",
             "sessionTimeouts * timeout : session",

@@ -1,16 +1,12 @@
 package io.omnipaxos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.Share;
-import io.omnipaxos.simulation.BystanderSimulation.KnownDefect;
-import java.util.EnumSet;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @QuietNodes
 class RandomBystandersTest {
@@ -25,14 +21,10 @@ class RandomBystandersTest {
                 .isPositive();
     }
 
-    /** Fails once the defect is fixed, so that its exemption is removed. */
+    /** Runs always overlap during a failback, and during a readmission. A disk stalls just before one of them. */
     @ParameterizedTest
-    @EnumSource
-    void knownDefectStillOccurs(KnownDefect defect) {
-        Set<KnownDefect> others = EnumSet.complementOf(EnumSet.of(defect));
-
-        assertThatThrownBy(() -> new BystanderSimulation(defect.seed, others).run())
-                .isInstanceOf(Violation.class)
-                .hasMessageStartingWith(defect.name());
+    @ValueSource(longs = {77, 9, 170})
+    void aChangeThatNobodyWaitsForStopsNoOtherWork(long seed) {
+        assertThat(new BystanderSimulation(seed).run()).isPositive();
     }
 }

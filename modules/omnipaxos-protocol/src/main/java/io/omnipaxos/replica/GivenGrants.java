@@ -37,7 +37,7 @@ final class GivenGrants {
         this.restartWait = new RestartWait(
                 parts.effects(),
                 parts.settings().lease().durationNanos(),
-                parts.workload().extendedLeaseNanos(),
+                parts.leaseWorkload().extendedLeaseNanos(),
                 largestGrantNanos,
                 parts.nowNanos());
     }

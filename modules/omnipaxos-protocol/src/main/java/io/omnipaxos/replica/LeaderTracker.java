@@ -51,7 +51,8 @@ final class LeaderTracker {
             become(ballot, () -> "node " + ballot.pid() + " leads with token " + heartbeat.fencingToken());
             if (heartbeat.happy()) {
                 extendedUntilNanos = Math.max(
-                        extendedUntilNanos, parts.nowNanos() + parts.workload().graceNanos(heartbeat.leaseNanos()));
+                        extendedUntilNanos,
+                        parts.nowNanos() + parts.leaseWorkload().graceNanos(heartbeat.leaseNanos()));
             }
         }
     }

@@ -46,7 +46,7 @@ final class LeadershipState {
         this.contact =
                 new QuorumContact(writeQuorum, graceNanos, settings.lease().durationNanos());
         this.disk = new SlowDiskWatch(
-                (long) OwnLeadership.HANDOVER_AFTER_STALL * settings.electionTicks(), settings.heartbeatTicks());
+                (long) NodeHealth.HANDOVER_AFTER_STALL * settings.electionTicks(), settings.heartbeatTicks());
         this.effects = parts.effects();
     }
 

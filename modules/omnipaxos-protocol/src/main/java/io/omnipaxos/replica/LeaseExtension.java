@@ -31,8 +31,8 @@ final class LeaseExtension {
     LeaseExtension(Ballot ballot, Parts parts) {
         LeaseTerms ordinary = parts.settings().lease();
         this.ordinaryNanos = ordinary.durationNanos();
-        this.extendedNanos = Math.max(ordinaryNanos, parts.workload().extendedLeaseNanos());
-        this.hasNoSuccessor = parts.peers().isEmpty() && parts.workload().allowsUnlimitedLease();
+        this.extendedNanos = Math.max(ordinaryNanos, parts.leaseWorkload().extendedLeaseNanos());
+        this.hasNoSuccessor = parts.peers().isEmpty() && parts.leaseWorkload().allowsUnlimitedLease();
         this.held = new HeldLease(
                 ballot,
                 parts.pid(),

@@ -89,7 +89,8 @@ final class Member {
         this.reconfiguration = new Reconfiguration(parts, own, introductions, () -> stands);
         this.leaders = new LeaderTracker(parts);
         this.proposals = new Proposals(parts, own, leaders);
-        this.grants = new GivenGrants(parts, largestGrantNanos, () -> isCandidate() && own.keepsUp());
+        this.grants = new GivenGrants(
+                parts, largestGrantNanos, () -> isCandidate() && own.health().keepsUp());
         this.messages = new MessageHandler(parts, own, leaders, proposals, grants, this::takeOver);
         this.learner = learner;
         this.electionAnswers = new ElectionAnswers(parts);
@@ -273,7 +274,7 @@ final class Member {
      */
     private boolean mayBeCountedBy(long peer) {
         return isEligible()
-                && (!own.isStalled()
+                && (!own.health().isStalled()
                         || isLed()
                         || peer == parts.paxos().promised().pid());
     }

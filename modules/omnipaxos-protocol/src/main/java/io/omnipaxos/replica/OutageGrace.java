@@ -28,7 +28,7 @@ final class OutageGrace {
     void heartbeat(LeaderHeartbeat heartbeat) {
         if (heartbeat.happy()) {
             leader = heartbeat.ballot();
-            graceNanos = parts.workload().graceNanos(heartbeat.leaseNanos());
+            graceNanos = parts.leaseWorkload().graceNanos(heartbeat.leaseNanos());
             afterHeartbeatUntilNanos = parts.nowNanos() + graceNanos;
             afterOutageUntilNanos = Long.MIN_VALUE;
         }

@@ -25,15 +25,6 @@ final class OwnLeadership {
     /** In election timeouts: how long a missing promise, or a follower that promised another, is borne. */
     private static final int PATIENCE = 4;
 
-    /**
-     * In election timeouts: after one write has taken so long, the leader hands over, while it still has its lease. A series of
-     * slow writes may cost the same time.
-     */
-    static final int HANDOVER_AFTER_STALL = ReplicaSettings.MAX_STALL_TIMEOUTS - 2;
-
-    /** In election timeouts: for how long a node that handed over because of its disk lets other nodes go first. */
-    private static final int SLOW_DISK_MEMORY = 120;
-
     /** Heartbeats in a lease where ticks come late, as each waits for a busy disk: then any input sends one. */
     private static final int LATE_HEARTBEATS = 4;
 
@@ -44,7 +35,7 @@ final class OwnLeadership {
     /** When each node answered a heartbeat last, be it with a refusal. */
     private final Map<Long, Long> heardAtNanos = new TreeMap<>();
 
-    private final ApplyProgress applying;
+    private final NodeHealth health;
 
     private @Nullable LeadershipState present;
     private Input.@Nullable Release requestedRelease;
@@ -52,7 +43,6 @@ final class OwnLeadership {
     private long beganAtTick;
     private long standsAgainAtTick;
     private @Nullable Ballot standsAgainAbove;
-    private long preparingSinceTick;
     /** When the last round of heartbeats to all followers began. */
     private long intervalBeganNanos;
     /** What the election thought of this leader when it sent the last heartbeat. */
@@ -60,13 +50,7 @@ final class OwnLeadership {
     /** When that changed last between two heartbeats. */
     private long changedAtTick = -1;
 
-    private long undecidedSinceTick;
-    /** The followers' acknowledgements wait until the write in progress has ended, so its time is not held against them. */
-    private long answersReadAtTick;
-
-    private long decidedAtLastTick;
     private long refusedSinceTick;
-    private long slowUntilTick;
 
     /**
      * @param stopSigns asked once all work of a leadership has ended: the entry that ends the configuration, or null if it
@@ -75,7 +59,11 @@ final class OwnLeadership {
     OwnLeadership(Parts parts, Supplier<@Nullable StopSign> stopSigns) {
         this.parts = parts;
         this.stopSigns = stopSigns;
-        this.applying = new ApplyProgress(patienceTicks());
+        this.health = new NodeHealth(parts, patienceTicks());
+    }
+
+    NodeHealth health() {
+        return health;
     }
 
     /** What answers «do I lead» from now on. */
@@ -146,7 +134,7 @@ final class OwnLeadership {
 
     /** Whether the cool-down after giving leadership up is over, and the disk could store a promise. */
     boolean mayStandAgain() {
-        return parts.ticks() >= standsAgainAtTick && !isStalled();
+        return parts.ticks() >= standsAgainAtTick && !health.isStalled();
     }
 
     /**
@@ -154,12 +142,7 @@ final class OwnLeadership {
      * long, nor after release.
      */
     boolean isAble() {
-        boolean undecided = answersReadAtTick - undecidedSinceTick > ticksOf(ReplicaSettings.MAX_STALL_TIMEOUTS);
-        boolean unpromised = parts.ticks() - preparingSinceTick > patienceTicks();
-        return !undecided
-                && !unpromised
-                && !isStalledFor(ReplicaSettings.MAX_STALL_TIMEOUTS)
-                && !parts.gate().isReleased(parts.paxos().promised());
+        return health.makesProgress() && !parts.gate().isReleased(parts.paxos().promised());
     }
 
     /** Whether this is the ballot that this node leads, with a lease or without. */
@@ -172,58 +155,40 @@ final class OwnLeadership {
         return present != null && present.contact().isThere() && isAble();
     }
 
-    /** Whether the disk and the state machine keep up with what is decided, so that leadership can be granted soon. */
-    boolean keepsUp() {
-        return !applying.isBehind() && !isStalled() && !hasSlowDisk();
-    }
-
-    private boolean hasSlowDisk() {
-        return parts.ticks() < slowUntilTick;
-    }
-
     /** The pending writes are durable. Called before the log is told. */
     void persisted() {
-        if (parts.log().durableIndex() < parts.log().acceptedIndex()) {
-            if (present != null) {
-                present.disk().written(parts.log().writingTicks());
-            } else if (parts.log().writingTicks() == 0 && !parts.hasJustGoneOn()) {
-                // The disk has recovered. Ticks alone do not show that, because a write may have paused them.
-                slowUntilTick = 0;
-            }
-        }
-    }
-
-    /** Whether the write in progress has taken longer than an election timeout, so that a promise would wait too. */
-    boolean isStalled() {
-        return isStalledFor(1);
-    }
-
-    private boolean isStalledFor(int electionTimeouts) {
-        return parts.log().writingTicks() > ticksOf(electionTimeouts);
+        health.persisted(present);
     }
 
     /** The promise was raised: what was led before is over, and so is the wait for somebody else to stand. */
     void promised(Ballot ballot) {
-        preparingSinceTick = parts.ticks();
+        health.promised();
         standsAgainAtTick = parts.ticks();
         over("promised " + ballot);
     }
 
     void tick() {
-        watchDecisions();
+        health.tick();
         watchRefusals();
-        // During a long write, the state machine is given no entries.
-        if (parts.log().writingTicks() <= 1) {
-            applying.tick(parts.log().applicableIndex());
-        }
         handOverIfStuck();
         handOverIfSlow();
-        if (hasSlowDisk() && present == null && parts.election().happy()) {
-            // If the leader fails, this node campaigns only when no other one does.
-            standsAgainAtTick = parts.ticks() + patienceTicks();
+        if (present == null && parts.election().happy()) {
+            letOthersGoFirst();
         }
         if (present != null && asksForGrants(present)) {
             askForGrants(present);
+        }
+    }
+
+    /** If the leader fails, a node that is the last choice campaigns only once a better one has had time to win. */
+    private void letOthersGoFirst() {
+        if (health.hasSlowDisk()) {
+            standsAgainAtTick = parts.ticks() + patienceTicks();
+        } else if (parts.paxos().isFollowing() && parts.isLastChoice(parts.pid())) {
+            long leader = parts.paxos().promised().pid();
+            if (parts.peers().stream().anyMatch(pid -> pid != leader && !parts.isLastChoice(pid))) {
+                yieldToSuccessor();
+            }
         }
     }
 
@@ -260,7 +225,7 @@ final class OwnLeadership {
      * @param stands whether this node may become leader
      */
     void settle(long appliedIndex, boolean stands) {
-        applying.applied(appliedIndex);
+        health.applied(appliedIndex);
         if (isEnding()) {
             parts.paxos().stopBatching();
         }
@@ -320,7 +285,7 @@ final class OwnLeadership {
 
     /** This node was elected just before it was to end: it does not begin to lead, but lets another one. */
     private void passOn(LeadershipState current) {
-        long successor = mostAdvancedFollower();
+        long successor = bestSuccessor();
         if (successor != 0 || parts.ticks() - beganAtTick >= parts.settings().electionTicks()) {
             end(current, successor, "this node is no longer a candidate");
         }
@@ -367,12 +332,12 @@ final class OwnLeadership {
     /** Begins a planned change, or refuses it in words. */
     void endOnPurpose(long wanted, boolean evenIfNobodyFollows) {
         LeadershipState current = present;
-        // Who is to end gives up as well what a pause has interrupted: it would go on with the next answers.
+        // A node that shuts down also gives up a lease that has just lapsed, because the next grants would renew it.
         if (current == null || !(evenIfNobodyFollows ? current.isGranted() : current.leadsAt(parts.now()))) {
             refuseToEnd("this node does not lead");
             return;
         }
-        long successor = wanted == 0 ? mostAdvancedFollower() : wanted;
+        long successor = wanted == 0 ? bestSuccessor() : wanted;
         if (current.isEnding()) {
             refuseToEnd("leadership is being given up already");
         } else if (successor == 0 && evenIfNobodyFollows) {
@@ -466,7 +431,7 @@ final class OwnLeadership {
         present = new LeadershipState(
                 parts.paxos().promised(), parts, parts.paxos().leadershipIndex());
         beganAtTick = parts.ticks();
-        undecidedSinceTick = parts.ticks();
+        health.beganToLead();
         refusedSinceTick = parts.ticks();
         present.contact().ask(1, parts.nowNanos());
         askEverybody(present);
@@ -513,29 +478,13 @@ final class OwnLeadership {
 
     /** A leader that has already lost its quorum would only delay its successor by beginning an extension. */
     private boolean extendsLease(LeadershipState current) {
-        return parts.workload().needsExtendedLease()
+        return parts.leaseWorkload().needsExtendedLease()
                 && (current.extension().isRequested()
                         || (current.isGranted() && current.contact().isThere()));
     }
 
     private boolean canLead(LeadershipState current) {
         return parts.election().happy() && isAble() && !current.isClosing();
-    }
-
-    private void watchDecisions() {
-        if (!parts.paxos().isPreparing()) {
-            preparingSinceTick = parts.ticks();
-        }
-        long decided = parts.log().decidedIndex();
-        boolean waiting = parts.paxos().isLeading() && decided < parts.log().acceptedIndex();
-        if (!waiting || decided != decidedAtLastTick) {
-            undecidedSinceTick = parts.ticks();
-        } else if (!parts.election().happy()) {
-            // Time without a quorum does not count. The leader gets no grants meanwhile, so it blocks no election.
-            undecidedSinceTick++;
-        }
-        decidedAtLastTick = decided;
-        answersReadAtTick = parts.ticks() - parts.log().writingTicks();
     }
 
     /**
@@ -557,26 +506,15 @@ final class OwnLeadership {
         }
     }
 
-    /**
-     * Where the disk or the state machine hangs, leadership is never granted, and work that needs the state gets no further. A
-     * leader that only lags keeps its leadership, as its successor would have the same load.
-     */
     private void handOverIfStuck() {
         LeadershipState current = present;
         if (current == null || current.isEnding() || current.isClosing()) {
             return;
         }
-        boolean stalled = isStalledFor(HANDOVER_AFTER_STALL);
-        boolean useless = stalled || (current.isGranted() ? applying.hangs() : applying.isBehind());
-        long successor = useless && isReplaceable() ? mostAdvancedFollower() : 0;
-        if (successor != 0) {
-            end(
-                    current,
-                    successor,
-                    stalled
-                            ? "a write to the storage of this node does not complete"
-                            : "the state machine of this node hangs or lags behind, with index "
-                                    + applying.appliedIndex() + " applied");
+        String reason = health.whyStuck(current);
+        long successor = reason != null && isReplaceable() ? bestSuccessor() : 0;
+        if (reason != null && successor != 0) {
+            end(current, successor, reason);
         }
     }
 
@@ -590,11 +528,11 @@ final class OwnLeadership {
                 || parts.log().decidedIndex() <= durable) {
             return;
         }
-        long successor = mostAdvancedFollower();
+        long successor = bestSuccessor();
         if (parts.paxos().acceptedIndexOf(successor).orElse(0) > durable) {
             current.disk().behind();
             if (current.disk().isSlow(parts.log().writingTicks()) && isReplaceable()) {
-                slowUntilTick = parts.ticks() + ticksOf(SLOW_DISK_MEMORY);
+                health.rememberSlowDisk();
                 end(current, successor, "the storage of this node is much slower than that of the other nodes");
             }
         }
@@ -627,8 +565,8 @@ final class OwnLeadership {
                 && current.held().isGrantedBy(pid, parts.nowNanos());
     }
 
-    /** Ready to lead, with the longest log, then the highest priority, then the highest pid; 0 if there is none. */
-    private long mostAdvancedFollower() {
+    /** Ready to lead and not the last choice, then with the longest log, the highest priority and the highest pid; 0 if there is none. */
+    private long bestSuccessor() {
         long best = 0;
         for (long pid : parts.peers()) {
             if (isReadyToLead(pid) && (best == 0 || isBetterSuccessor(pid, best))) {
@@ -639,6 +577,9 @@ final class OwnLeadership {
     }
 
     private boolean isBetterSuccessor(long pid, long best) {
+        if (parts.isLastChoice(pid) != parts.isLastChoice(best)) {
+            return parts.isLastChoice(best);
+        }
         int ahead = parts.paxos().compareFollowers(pid, best);
         return ahead > 0 || (ahead == 0 && priorityOf(pid) >= priorityOf(best));
     }

@@ -4,6 +4,8 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.EffectsBuilder;
 import io.omnipaxos.election.Election;
+import io.omnipaxos.internal.workload.LeaseWorkload;
+import io.omnipaxos.internal.workload.MembershipWorkload;
 import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.lease.PromiseGate;
 import io.omnipaxos.message.Message;
@@ -75,8 +77,16 @@ final class Parts {
         return gate;
     }
 
-    Workload workload() {
-        return workload;
+    LeaseWorkload leaseWorkload() {
+        return workload.lease();
+    }
+
+    MembershipWorkload membershipWorkload() {
+        return workload.membership();
+    }
+
+    boolean isLastChoice(long pid) {
+        return workload.isLastChoice(pid);
     }
 
     List<Long> peers() {

@@ -76,7 +76,7 @@ final class Reconfiguration {
             configured = false;
             wanted = next;
             asked = true;
-            parts.workload().stopWaiting();
+            parts.membershipWorkload().stopWaiting();
         } else if (wanted != null && (ending || !deferred)) {
             refuse("the change to nodes " + wanted.nodes() + " is in progress");
         } else if (own.isEnding() || parts.log().stopSign() != null) {
@@ -131,7 +131,7 @@ final class Reconfiguration {
         List<Long> peers = parts.settings().configuration().peersOf(parts.pid());
         return present.initial()
                 && present.nodes().size() == 1
-                && !parts.workload().reconfiguresFromPeers()
+                && !parts.membershipWorkload().reconfiguresFromPeers()
                 && !peers.isEmpty()
                 && peers.stream().allMatch(this::hasCaughtUp);
     }
@@ -150,7 +150,7 @@ final class Reconfiguration {
 
     void tick() {
         candidates.values().removeIf(candidate -> parts.ticks() - candidate.heardAtTick > patienceTicks());
-        ClusterConfiguration agreed = parts.workload().agreedConfiguration();
+        ClusterConfiguration agreed = parts.membershipWorkload().agreedConfiguration();
         if (agreed != null && mayBegin() && isReady(agreed)) {
             begin(agreed, false);
             configured = true;
@@ -170,7 +170,7 @@ final class Reconfiguration {
 
     private boolean isAgreed(ClusterConfiguration next) {
         return next.id() == parts.configuration().id() + 1
-                && next.equals(parts.workload().agreedConfiguration())
+                && next.equals(parts.membershipWorkload().agreedConfiguration())
                 && candidates.keySet().containsAll(joining(next));
     }
 
@@ -203,7 +203,9 @@ final class Reconfiguration {
             giveUp("no node asks to be admitted any more");
         } else if (!ending) {
             String missing = whatIsMissing(next);
-            if (missing == null && !isQuorumLeaving() && !parts.workload().allowsReconfiguration(asked)) {
+            if (missing == null
+                    && !isQuorumLeaving()
+                    && !parts.membershipWorkload().allowsReconfiguration(asked)) {
                 deferred = true;
                 sinceTick = parts.ticks();
             } else if (missing == null) {
@@ -213,7 +215,7 @@ final class Reconfiguration {
                 giveUp(missing + "; nothing was changed");
             }
         } else if (isQuorumLeaving()) {
-            parts.workload().stopWaiting();
+            parts.membershipWorkload().stopWaiting();
         }
     }
 
@@ -223,8 +225,9 @@ final class Reconfiguration {
      */
     private boolean isQuorumLeaving() {
         List<Long> voters = parts.peers().stream().filter(own::isInStep).toList();
-        long staying =
-                voters.stream().filter(pid -> !parts.workload().isStopping(pid)).count();
+        long staying = voters.stream()
+                .filter(pid -> !parts.membershipWorkload().isStopping(pid))
+                .count();
         Quorums quorums = parts.configuration().quorums();
         boolean urgent = !configured || parts.peers().stream().anyMatch(this::hasCaughtUp);
         return urgent && staying < voters.size() && staying + 1 < Math.max(quorums.read(), quorums.write());
@@ -244,7 +247,7 @@ final class Reconfiguration {
         }
         if (asked) {
             // Properties whose id was too high must not become valid, and undo this change.
-            long id = Math.max(next.id(), parts.workload().highestConfiguredId());
+            long id = Math.max(next.id(), parts.membershipWorkload().highestConfiguredId());
             next = new ClusterConfiguration(id, next.nodes(), next.quorums(), next.addresses());
         }
         appended = true;

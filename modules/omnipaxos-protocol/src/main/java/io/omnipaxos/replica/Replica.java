@@ -96,7 +96,7 @@ public final class Replica {
         this.identity = identity;
         this.stored = stored;
         this.elections = elections;
-        boolean fromPeers = Workload.of(elections).reconfiguresFromPeers();
+        boolean fromPeers = Workload.of(elections).membership().reconfiguresFromPeers();
         Membership membership = membership(settings, state, fromPeers);
         long configurationId = membership.configuration().id();
         this.effects = new EffectsBuilder(settings.clusterId(), configurationId, settings.pid());

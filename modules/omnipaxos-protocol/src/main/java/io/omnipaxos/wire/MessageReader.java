@@ -222,6 +222,7 @@ public final class MessageReader {
                 in.text("applicationVersion"),
                 in.number("incarnation"),
                 in.number("uptimeMillis"),
+                in.flag("lastChoice"),
                 in.orNull("membership", value -> value.map(MessageReader::membership)));
     }
 

@@ -391,6 +391,9 @@ public final class MessageWriter
                     .text("applicationVersion", profile.applicationVersion())
                     .number("incarnation", profile.incarnation())
                     .number("uptimeMillis", profile.uptimeMillis());
+            if (profile.lastChoice()) {
+                out.flag("lastChoice", true);
+            }
             MembershipReport report = profile.membership();
             if (report != null) {
                 out.name("membership").map();

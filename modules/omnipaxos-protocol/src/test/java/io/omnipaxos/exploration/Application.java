@@ -4,10 +4,11 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.election.Election;
 import io.omnipaxos.election.ballot.BallotLeaderElection;
+import io.omnipaxos.internal.workload.LeaseWorkload;
 import io.omnipaxos.internal.workload.Workload;
 
 /** What the application contributes to a replica: its election, and whether its work needs the extended lease. */
-final class Application implements Election.Factory, Workload.Provider, Workload {
+final class Application implements Election.Factory, Workload.Provider, Workload, LeaseWorkload {
 
     private static final long GRACE = Setup.EXTENDED_LEASE + Setup.TIMEOUT / 2;
 
@@ -46,6 +47,11 @@ final class Application implements Election.Factory, Workload.Provider, Workload
 
     @Override
     public Workload workload() {
+        return this;
+    }
+
+    @Override
+    public LeaseWorkload lease() {
         return this;
     }
 

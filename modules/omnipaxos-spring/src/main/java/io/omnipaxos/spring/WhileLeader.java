@@ -22,7 +22,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }</pre>
  *
  * <p>The task starts after the {@link OnLeaderElected} methods of its own bean. It is leader-only work, so it has the fencing token.
- * Its thread is interrupted when the leadership ends or is suspended, and when a handover begins. The successor then waits for the
+ * Its thread is interrupted when the leadership ends or is suspended. In a handover, it first finishes its open transaction or
+ * leader-only call, unless that is blocked for three seconds. The successor waits for the
  * method to return, up to the drain timeout. A process never starts the task again before its previous call has returned.
  *
  * <p>If the method returns or throws while this node leads, it is restarted after a delay that doubles from half a second to ten

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.node.OverdueCallbacks;
+import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -63,6 +64,13 @@ class CallbackConfiguration {
     @ConditionalOnMissingBean
     static OverdueCallbacks omniPaxosOverdueCallbacks() {
         return new OverdueCallbacks();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnMissingBean
+    static Preparations omniPaxosPreparations() {
+        return new Preparations();
     }
 
     @Bean

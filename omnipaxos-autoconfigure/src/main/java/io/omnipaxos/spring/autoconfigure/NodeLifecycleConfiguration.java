@@ -4,6 +4,7 @@ import io.omnipaxos.internal.failback.Failback;
 import io.omnipaxos.internal.jdbc.ExhaustedPools;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.node.NodeLifespan;
+import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
@@ -75,6 +76,16 @@ class NodeLifecycleConfiguration {
             ObjectProvider<BeanLeadership> omniPaxosLeadership) {
         omniPaxosLeadership.ifAvailable(bean -> bean.serve(omniPaxosNode, omniPaxosDerivedSettings.leaderlessAfter()));
         return new NodeStart(omniPaxosNode);
+    }
+
+    @Bean
+    ApplicationCondition omniPaxosApplicationCondition(
+            ObjectProvider<NodeLifespan> omniPaxosNodeLifespan,
+            LeaderTasks omniPaxosLeaderTasks,
+            ApplicationContext context) {
+        ApplicationCondition condition = new ApplicationCondition(context, omniPaxosLeaderTasks);
+        omniPaxosNodeLifespan.ifAvailable(lifespan -> lifespan.watch(condition));
+        return condition;
     }
 
     @Bean

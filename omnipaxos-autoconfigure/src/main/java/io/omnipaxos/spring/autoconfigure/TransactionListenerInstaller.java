@@ -3,6 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.internal.fencing.AfterCommitTasks;
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.locks.TransactionWatcher;
+import io.omnipaxos.internal.transaction.TaskTransactions;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
@@ -16,12 +17,13 @@ final class TransactionListenerInstaller implements DestructionAwareBeanPostProc
         return Ordered.LOWEST_PRECEDENCE;
     }
 
-    /** Fencing comes last, so that nothing lies between its verification and the commit. */
+    /** No listener acts between the verification of fencing and the commit. A task's interrupt follows all others. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         TransactionWatcher.addTo(bean);
         AfterCommitTasks.addTo(bean);
         Fencing.listenTo(beanName, bean);
+        TaskTransactions.addTo(bean);
         return bean;
     }
 

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.leadership.Tenure;
@@ -10,13 +11,16 @@ import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StaleTokenException;
 import io.omnipaxos.spring.WhileLeader;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +111,31 @@ class FencedTaskTests {
                 .run(context -> assertThat(output).contains("AutoCommitting.run() writes outside a transaction"));
     }
 
+    @Test
+    void writesBehindAnInterfaceAreReportedAtStartup(CapturedOutput output) {
+        application
+                .withBean(JdbcOutbox.class)
+                .withBean(BehindAnInterface.class)
+                .run(context ->
+                        assertThat(output).containsOnlyOnce("BehindAnInterface.run() writes outside a transaction"));
+    }
+
+    @Test
+    @Tag("long")
+    void aTaskThatUsesTheDatabaseWithoutAnyTransactionIsReportedAtRunTime(CapturedOutput output) {
+        application.withBean(Polling.class).withBean(Opaque.class).run(context -> {
+            context.getBean(Opaque.class).statement =
+                    () -> new JdbcTemplate(database).execute("create table sent (id int)");
+            context.getBean(Polling.class).statement = () -> new JdbcTemplate(database).execute("select 1");
+            context.getBean(LeadershipCallbacks.class).elected(new Tenure(new Ballot(1, 1, 0, 1), 5));
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() ->
+                            output.getAll().contains("Opaque.run() uses the database, but has begun no transaction"));
+            await().during(Duration.ofSeconds(1)).until(() -> !output.getAll().contains("Polling.run() uses"));
+        });
+    }
+
     private static String faults(Throwable failure) {
         return ((OmniPaxosStartupException) NestedExceptionUtils.getMostSpecificCause(failure))
                 .faults()
@@ -183,6 +212,52 @@ class FencedTaskTests {
         @WhileLeader(fenced = true)
         void run() {
             new JdbcTemplate().update("delete from outbox");
+        }
+    }
+
+    interface Outbox {
+
+        void clear();
+    }
+
+    static class JdbcOutbox implements Outbox {
+
+        @Override
+        public void clear() {
+            new JdbcTemplate().update("delete from outbox");
+        }
+    }
+
+    record BehindAnInterface(Outbox outbox) {
+
+        @WhileLeader(fenced = true)
+        void run() {
+            outbox.clear();
+        }
+    }
+
+    /** Its code shows no statement, as with a mapper that a library implements. */
+    static class Opaque {
+
+        volatile Runnable statement;
+
+        @WhileLeader(fenced = true)
+        void run() throws InterruptedException {
+            statement.run();
+            new CountDownLatch(1).await();
+        }
+    }
+
+    /** Looks for work outside a transaction, and finds none. */
+    static class Polling {
+
+        volatile Runnable statement;
+
+        @WhileLeader(fenced = true)
+        void run() throws InterruptedException {
+            statement.run();
+            new CountDownLatch(1).await();
+            new TransactionTemplate().executeWithoutResult(status -> {});
         }
     }
 

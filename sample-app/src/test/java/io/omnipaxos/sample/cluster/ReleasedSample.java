@@ -23,7 +23,7 @@ public final class ReleasedSample {
     /** The arguments of {@code java} that start it. */
     public static List<String> command(String version) {
         Stream<Path> thirdParties = Repository.classPath()
-.filter(entry -> entry.toString().endsWith(".jar"))
+                .filter(entry -> entry.toString().endsWith(".jar"))
                 // The released samples would not start with JDBC auto-configuration and no database.
                 .filter(jar -> !jar.getFileName().toString().matches("(omnipaxos|sample-app|spring-boot-jdbc)-.*"));
         List<String> classPath = Stream.of(jarsIn(Repository.release(version)), jarsIn(LIBRARIES), thirdParties)

@@ -74,9 +74,15 @@ public final class RequestThreads {
             return TimeUnit.MILLISECONDS.toNanos(hasPermit ? 250 : 50);
         }
 
-        boolean isExcess() {
+        /** Returns whether the request has one of the threads that must remain available to the peers. */
+        public boolean isOnReservedThread() {
             hasPermit = hasPermit || permits.tryAcquire();
-            return isServerExhausted() || (!hasPermit && isCutOff.getAsBoolean());
+            return !hasPermit;
+        }
+
+        boolean isExcess() {
+            boolean reserved = isOnReservedThread();
+            return isServerExhausted() || (reserved && isCutOff.getAsBoolean());
         }
 
         /**

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.database;
 import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.database.ClusterView;
+import io.omnipaxos.database.Participant;
 import io.omnipaxos.effect.Failover;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.LoopThread;
@@ -15,6 +16,7 @@ import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.Host;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -151,14 +153,18 @@ final class DatabaseLeadership {
         }
     }
 
-    /** Among equal priorities the newest session wins, because a rolling update stops the old replicas. */
+    /** Among equals the newest session wins, because a rolling update stops the old replicas. */
     private Optional<ClusterView.Other> successor(long wanted) {
         long now = host.nanos();
+        NodeDirectory directory = runtime.node().directory();
+        Comparator<Participant> preference = Comparator.<Participant, Boolean>comparing(
+                        other -> !directory.isLastChoice(other.pid()))
+                .thenComparing(Participant::priority);
         return cluster.others().stream()
                 .filter(other -> other.candidate() && other.isResponsive(now))
                 .filter(other -> wanted == 0 || other.participant().pid() == wanted)
                 .reduce((older, newer) ->
-                        older.participant().priority() > newer.participant().priority() ? older : newer);
+                        preference.compare(older.participant(), newer.participant()) > 0 ? older : newer);
     }
 
     void endLeadership(long wanted, boolean evenIfNobodyFollows) {

@@ -7,6 +7,7 @@ import io.omnipaxos.internal.runtime.FeatureLevels;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.SessionExpiry;
 import io.omnipaxos.internal.slots.Slots;
+import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeEvent;
 import io.omnipaxos.node.NodeObserver;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Sessions in database mode. A session belongs to the row that its replica renews anyway, and shares that row's lease. Any
  * replica closes it once the row is gone. Thread-safe.
  */
-final class DatabaseSessions implements SessionLog {
+final class DatabaseSessions implements SessionLog, Eligibility.Provider {
 
     private final NodeRuntime runtime;
     private final Duration duration;
@@ -43,6 +44,11 @@ final class DatabaseSessions implements SessionLog {
         this.expiry =
                 new SessionExpiry(runtime.state(), features, runtime.node().host());
         this.cluster = cluster;
+    }
+
+    @Override
+    public Eligibility eligibility() {
+        return runtime.node().leadership().eligibility();
     }
 
     @Override

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * feature level. Safety does not depend on that: such a node cannot accept or apply the entry that raised the level. Dropping
  * keeps it from winning elections that it cannot complete, and from blocking a membership change. Thread-safe.
  *
- * <p>They are sent at startup, after a reconnection, every ten election timeouts, and immediately before the level is
+ * <p>They are sent at startup, after a reconnection, when they change, every ten election timeouts, and immediately before the level is
  * raised. A plain Java node with a single {@code StateMachine} stays at level 1.
  */
 final class Announcements implements FeatureLevels.Members {
@@ -59,6 +59,7 @@ final class Announcements implements FeatureLevels.Members {
     private long ticks;
     private boolean founder;
     private long origin;
+    private boolean lastChoice;
 
     private static final class Peer {
 
@@ -225,6 +226,10 @@ final class Announcements implements FeatureLevels.Members {
             poll(configuration.peersOf(settings.pid()));
         }
         directory.setMembers(configuration.nodes());
+        if (lastChoice != directory.isLastChoice(settings.pid())) {
+            lastChoice = !lastChoice;
+            peers.values().forEach(peer -> peer.requestDue = true);
+        }
         if (++ticks % settings.electionTicks() == 0) {
             peers.entrySet().removeIf(peer -> !configuration.contains(peer.getKey()) && peer.getValue().idle > FORGET);
             peers.values().forEach(peer -> age(peer, level));

@@ -21,6 +21,7 @@ import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
+import io.omnipaxos.message.ReplicationMessage.Accepted;
 import io.omnipaxos.node.ClusterStatus;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.Elections;
@@ -44,6 +45,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,8 +93,14 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private final PeerSessions sessions;
     private final Reconfigurations reconfigurations;
     private final LeaderWorkload workload;
+    private final MembershipChanges changes;
     private final ConfiguredMembership membership;
     private final PersistentMessage membershipWarning;
+
+    private volatile @Nullable Probe probe;
+
+    /** The successor of a deferred handover, and the index that it has acknowledged since the probe began. */
+    private record Probe(long successor, AtomicLong stored) {}
 
     private volatile LeaderlessWatch.Candidacy candidacy = LeaderlessWatch.Candidacy.NOT_YET;
 
@@ -127,7 +136,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.restoration = restoration;
         this.announcements = announcements;
         this.membership = membership;
-        this.workload = new LeaderWorkload(runtime.node(), membership);
+        this.changes = new MembershipChanges(runtime.node(), membership);
+        this.workload = new LeaderWorkload(runtime.node(), changes);
         this.storageThread = host.thread("omnipaxos-" + settings.pid() + "-storage");
         try {
             this.loop = new NodeLoop(
@@ -255,6 +265,16 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         loop.execute(this::refreshWorkload);
     }
 
+    /** The entry is applied once this node and a write quorum have stored it. */
+    @Override
+    public BooleanSupplier probeDisks(long successor) {
+        Probe begun = new Probe(successor, new AtomicLong(successor == 0 ? Long.MAX_VALUE : 0));
+        probe = begun;
+        CompletableFuture<Long> applied = runtime.features().appendNoOp().exceptionally(failure -> -1L);
+        return () ->
+                applied.getNow(-1L) >= 0 && applied.join() <= begun.stored().get();
+    }
+
     private void refreshWorkload() {
         if (workload.refresh(host.nanos())) {
             loop.own(Input.Woken::new);
@@ -313,7 +333,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
 
     @Override
     public ClusterStatus clusterStatus() {
-        return ClusterAdvice.status(settings.pid(), storageId, view, storageHangs(), workload.advice());
+        return ClusterAdvice.status(settings.pid(), storageId, view, storageHangs(), changes.advice());
     }
 
     private boolean passes(Envelope envelope) {
@@ -321,11 +341,17 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         if (passes && envelope.message() instanceof LeaderHeartbeat heartbeat) {
             view.received(heartbeat);
         }
+        Probe current = probe;
+        if (current != null
+                && current.successor() == envelope.from()
+                && envelope.message() instanceof Accepted accepted) {
+            current.stored().set(accepted.acceptedIndex());
+        }
         if (passes && PeerSessions.handles(envelope.message())) {
             if (envelope.to() == settings.pid() && envelope.clusterId().equals(settings.clusterId())) {
                 sessions.received(envelope.from(), envelope.message());
                 if (envelope.message() instanceof Stopping) {
-                    workload.stopping(envelope.from());
+                    changes.stopping(envelope.from());
                 }
             }
             return false;
@@ -339,6 +365,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
             loop.retainProposals(appends::isOpen);
         }
         sessions.tick();
+        changes.tick(now);
         workload.tick(now, appends.oldest(), reads.oldest());
         refreshWorkload();
         membership.tick(announcements.recentReports());
@@ -451,6 +478,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     public void granted(Notice.Granted granted) {
         LOG.debug("node {} leads with token {} in ballot {}", settings.pid(), granted.fencingToken(), granted.ballot());
         workload.granted(granted.fencingToken());
+        changes.granted(granted.fencingToken());
         runtime.features().raiseIfAgreed(true);
         sessions.tick();
         leadership.elected(new Tenure(granted.ballot(), granted.fencingToken()));

@@ -9,6 +9,7 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.runtime.FeatureLevels;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.SessionExpiry;
+import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.Envelope;
@@ -61,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  * or not the previous lease had run out, and the argument above covers the new lease. Leaders of earlier releases
  * confirm by the same rule; they only count an outage against the session, and so may close it sooner.
  */
-final class PeerSessions implements SessionLog {
+final class PeerSessions implements SessionLog, Eligibility.Provider {
 
     private final NodeRuntime runtime;
     private final NodeSettings settings;
@@ -118,6 +119,11 @@ final class PeerSessions implements SessionLog {
         this.disk = disk;
         this.observer = runtime.observer();
         this.owner = owner;
+    }
+
+    @Override
+    public Eligibility eligibility() {
+        return runtime.node().leadership().eligibility();
     }
 
     @Override

@@ -2,13 +2,18 @@ package io.omnipaxos.internal.runtime;
 
 import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.internal.tenure.Grantor;
 import io.omnipaxos.internal.tenure.IdleWait;
 import io.omnipaxos.internal.tenure.LeadershipContext;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeEvent;
@@ -28,10 +33,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLeadership implements Grantor {
 
-    /** No work starts during a drain, so even one that spares runs must end if a run hangs. */
-    private static final Duration MIN_SPARING_DRAIN = Duration.ofMinutes(10);
+    /** A long call can begin just before a deferred handover. No work starts during a drain, so that must end if the call hangs. */
+    private static final Duration SPARING_DRAIN = Duration.ofMinutes(10);
+
+    /** A shorter lapse of the lease does not restart the wait for an idle moment. */
+    public static final Duration FORGET_AFTER = Duration.ofMinutes(1);
 
     private final NodeSettings settings;
+    private final Host host;
+    private final Eligibility eligibility;
     private final NodeView view;
     private final Supplier<List<Long>> members;
     private final LocalLeadership local;
@@ -52,6 +62,12 @@ public final class ClusterLeadership implements Grantor {
     /** Until when the drain timeout of a handover is put off; null for an ordinary handover. */
     private volatile @Nullable Long sparesRunsUntilNanos;
 
+    /** Written under this object's monitor. */
+    private volatile @Nullable Deferred deferred;
+
+    /** @param successor 0 for a membership change */
+    private record Deferred(long successor, long token, IdleWait idle, long askedNanos, boolean over) {}
+
     /** The log's part in a handover. See {@link Grantor}. */
     interface Protocol {
 
@@ -61,13 +77,22 @@ public final class ClusterLeadership implements Grantor {
 
         default void extendLease() {}
 
+        /**
+         * Starts a write, and returns a test of whether the disks that a handover needs have stored it. Thread-safe.
+         *
+         * @param successor 0 if there is none
+         */
+        default BooleanSupplier probeDisks(long successor) {
+            return () -> true;
+        }
+
         /** Returns whether this node is about to become leader. */
         default boolean isTakingOver() {
             return false;
         }
     }
 
-    private record Started(Protocol protocol, LeadershipContext context, BooleanSupplier healthy) {}
+    private record Started(Protocol protocol, LeadershipContext context) {}
 
     public ClusterLeadership(
             NodeSettings settings,
@@ -77,6 +102,8 @@ public final class ClusterLeadership implements Grantor {
             LeadershipListener listener) {
         this.members = members;
         this.settings = settings;
+        this.host = host;
+        this.eligibility = new Eligibility(NodeDirectory.of(host));
         this.view = view;
         this.local = new LocalLeadership("", host, this);
         Leaderships.Registration unused = local.addListener(listener);
@@ -87,13 +114,23 @@ public final class ClusterLeadership implements Grantor {
         return local;
     }
 
+    /** Returns the leadership of a node. */
+    public static ClusterLeadership of(Leadership ofNode) {
+        return (ClusterLeadership) ((LocalLeadership) ofNode).grantor();
+    }
+
+    /** Thread-safe. */
+    public Eligibility eligibility() {
+        return eligibility;
+    }
+
     /** Thread-safe. */
     public Admissions admissions() {
         return local.admissions();
     }
 
-    void start(Protocol protocol, LeadershipContext context, BooleanSupplier healthy) {
-        started = new Started(protocol, context, healthy);
+    void start(Protocol protocol, LeadershipContext context) {
+        started = new Started(protocol, context);
         local.start(context);
     }
 
@@ -145,9 +182,49 @@ public final class ClusterLeadership implements Grantor {
         }
     }
 
-    /** Lets the handover that begins before the next tick wait for running work, at least for as long as it has already waited. */
-    public void spareRuns(IdleWait wait, long nowNanos) {
-        sparesRunsUntilNanos = nowNanos + Math.max(MIN_SPARING_DRAIN.toNanos(), wait.elapsedNanos(nowNanos));
+    /**
+     * Returns whether a handover that nobody is waiting for should begin now. Call it several times a second for as long as that
+     * handover is wanted. A membership change goes first, because it may restore a vote. Thread-safe.
+     *
+     * @param successor 0 for a membership change
+     */
+    public synchronized boolean isIdleFor(long successor) {
+        long now = host.nanos();
+        Lease lease = admissions().heldLease();
+        Deferred last = deferred;
+        if (lease == null
+                || (successor != 0
+                        && last != null
+                        && last.successor() == 0
+                        && last.idle().isPolled(now))) {
+            return false;
+        }
+        boolean continues = last != null
+                && last.successor() == successor
+                && last.token() == lease.fencingToken()
+                && !last.over()
+                && now - last.askedNanos() < FORGET_AFTER.toNanos();
+        IdleWait idle = last != null && continues
+                ? last.idle()
+                : new IdleWait(local, () -> started().protocol().probeDisks(successor), now);
+        // Before the poll, which may hold jobs back.
+        deferred = new Deferred(successor, lease.fencingToken(), idle, now, false);
+        boolean over = idle.isOver(now);
+        deferred = new Deferred(successor, lease.fencingToken(), idle, now, over);
+        return over;
+    }
+
+    @Override
+    public boolean holdsBack(Object job) {
+        Deferred current = deferred;
+        return current != null
+                && local.leaseState(current.token()) == LeaseState.HELD
+                && current.idle().holdsBack(job, host.nanos());
+    }
+
+    /** Puts off the drain timeout of the handover that begins before the next tick. */
+    public void spareRuns() {
+        sparesRunsUntilNanos = host.nanos() + SPARING_DRAIN.toNanos();
     }
 
     public boolean sparesRuns() {
@@ -167,17 +244,10 @@ public final class ClusterLeadership implements Grantor {
         }
     }
 
-    /** Returns whether this node is a candidate that neither steps aside nor has a slow disk. Thread-safe. */
-    public boolean isHealthy() {
-        Started current = started;
-        return current != null && current.healthy().getAsBoolean();
-    }
-
     /** Requests a handover that {@linkplain #spareRuns spares runs}, and records it if it begins. Thread-safe. */
-    public CompletableFuture<Boolean> failBack(
-            long pid, IdleWait wait, long nowNanos, Supplier<CompletableFuture<?>> recorder) {
+    public CompletableFuture<Boolean> failBack(long pid, Supplier<CompletableFuture<?>> recorder) {
         return local.offerTo(pid, () -> {
-            spareRuns(wait, nowNanos);
+            spareRuns();
             recordBeforeRelease(recorder);
         });
     }

@@ -166,6 +166,16 @@ public final class FeatureLevels {
         return atLevel(required, () -> proposer.append(fenced, Command.address(Services.FENCED, token)));
     }
 
+    /** Appends an entry without any effect, and completes with its index. The first level has no such entry, and completes with 0. */
+    public CompletableFuture<Long> appendNoOp() {
+        return level() == Services.FIRST_LEVEL
+                ? CompletableFuture.completedFuture(0L)
+                : CompletableFuture.completedFuture(Services.raiseCommand(level()))
+                        .thenComposeAsync(
+                                raise -> proposer.append(raise, Command.address(Services.FEATURE_LEVEL, 0)), answers)
+                        .thenApply(Committed::index);
+    }
+
     public CompletableFuture<Integer> raise(int level) {
         return atLevel(level, () -> CompletableFuture.completedFuture(level()));
     }

@@ -76,10 +76,6 @@ public final class LastResort {
         runtime.log().setCandidate(next == Stage.CANDIDATE);
     }
 
-    boolean isCandidate() {
-        return stage == Stage.CANDIDATE;
-    }
-
     boolean isStopping() {
         return stage == Stage.STOPPING;
     }

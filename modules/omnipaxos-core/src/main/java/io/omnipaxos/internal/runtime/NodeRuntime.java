@@ -4,6 +4,7 @@ import io.omnipaxos.apply.AppliedState;
 import io.omnipaxos.backup.Backup;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Failover;
+import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.internal.tenure.LeadershipContext;
 import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.log.Command;
@@ -43,13 +44,14 @@ public final class NodeRuntime implements AppliedState.Results {
     private final Backups backups;
     private final LastResort lastResort;
     private final Log log;
-    private volatile boolean stepsAside;
+    private final Eligibility eligibility;
 
     /** @param opener creates the log, which may keep the runtime's components but must not use them before its start */
     public NodeRuntime(NodeContext node, Log.Parameters parameters, Function<NodeRuntime, Log> opener) {
         this.node = node;
         this.settings = node.settings();
         this.leadership = node.leadership();
+        this.eligibility = leadership.eligibility();
         this.sessions = Optional.ofNullable(SessionService.of(node.services()));
         this.lastResort = new LastResort(this);
         this.state = new AppliedState(node.services());
@@ -148,6 +150,7 @@ public final class NodeRuntime implements AppliedState.Results {
 
     // life cycle
 
+    @SuppressWarnings("deprecation")
     public void start() {
         leadership.start(
                 log,
@@ -159,28 +162,25 @@ public final class NodeRuntime implements AppliedState.Results {
                         observations,
                         node.view()::happened,
                         node.directory(),
-                        lastResort::isStopping),
-                this::isHealthy);
+                        lastResort::isStopping));
+        eligibility.watchDisk(log.sessions()::hasSlowDisk);
+        eligibility.announce();
         log.start();
         sessions.ifPresent(service -> service.attach(log.sessions(), settings, node.host()));
     }
 
     /** Makes this node a candidate for the cluster's leadership and for its names. */
     public void stand() {
+        eligibility.setCandidate(!lastResort.isStopping());
         lastResort.enter(LastResort.Stage.CANDIDATE);
         sessions.ifPresent(SessionService::stand);
     }
 
-    @SuppressWarnings("deprecation")
-    private boolean isHealthy() {
-        return lastResort.isCandidate() && !stepsAside && !log.sessions().hasSlowDisk();
-    }
-
     public void stepAsideFromNames(boolean aside) {
-        if (aside && !stepsAside) {
+        if (aside && !eligibility.stepsAside()) {
             leadership.expediteHandover();
         }
-        stepsAside = aside;
+        eligibility.setStepsAside(aside);
         sessions.ifPresent(service -> service.stepAside(aside));
     }
 
@@ -191,6 +191,7 @@ public final class NodeRuntime implements AppliedState.Results {
     /** Drains and releases all leaderships. Completes with whether the cluster's was given up. */
     public CompletableFuture<Boolean> handOver() {
         leadership.beginShutdown();
+        eligibility.setCandidate(false);
         lastResort.enter(LastResort.Stage.STOPPING);
         CompletableFuture<Void> names =
                 sessions.map(SessionService::handOver).orElseGet(() -> CompletableFuture.completedFuture(null));
@@ -283,6 +284,10 @@ public final class NodeRuntime implements AppliedState.Results {
         features.tick();
         lastResort.tick(nowNanos);
         leadership.tick(nowNanos);
+        if (!lastResort.isStopping()) {
+            // A node that stops is no candidate anyway, and its announcement would compete with its handover.
+            eligibility.announce();
+        }
         return expired;
     }
 

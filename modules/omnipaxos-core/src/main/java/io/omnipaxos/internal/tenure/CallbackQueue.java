@@ -1,16 +1,15 @@
 package io.omnipaxos.internal.tenure;
 
-import io.omnipaxos.internal.concurrent.Interrupter;
-import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.concurrent.StoppableCall;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
+import io.omnipaxos.internal.token.CallbackProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,25 +24,24 @@ import org.jspecify.annotations.Nullable;
  * <p>The revocation of a suspended tenure has none of these effects if the tenure resumes within three seconds. It then waits for its
  * turn, unless the tenure ends or is suspended for longer meanwhile.
  *
- * <p>Time is counted in ticks, so a pause of the process does not make a callback overdue. Thread-safe.
+ * <p>Thread-safe.
  */
 public final class CallbackQueue {
 
-    private static final Duration TICK = Duration.ofMillis(100);
-    private static final int TICKS_PER_SECOND = 10;
+    /** Also the shortest limit. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
 
     /** Independent of the election timeout: a tenure resumes with the first renewal after a pause. */
-    private static final int RESUMPTION_TICKS = 3 * TICKS_PER_SECOND;
+    private static final int RESUMPTION_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
-    /** Not a thread of the node, because the callbacks of a node that has failed need the same bound. */
-    static final Executor NEXT_TICK =
-            CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+    /** A callback that waits for a shorter time is taken to wait for a response, as in an HTTP call. */
+    private static final long BLOCKED_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final ThreadLocal<@Nullable Call> CURRENT = new ThreadLocal<>();
 
     private final Executor executor;
     private final Executor nextTick;
-    private final long limitTicks;
+    private final Duration limit;
     private final LeadershipLog log;
 
     // guarded by this
@@ -72,18 +70,19 @@ public final class CallbackQueue {
         private final long sequence;
         private final Term term;
         private final List<CallbackStep> followers = new ArrayList<>();
-        private @Nullable Thread thread;
         private boolean postponed;
-        private @Nullable Interrupter interrupter;
-        private long ticks;
-
-        /** The ticks for which it has delayed a revocation or an election while overdue. */
-        private int blockingTicks;
+        private @Nullable StoppableCall execution;
+        private long beganNanos;
 
         Call(CallbackStep step, long sequence, Term term) {
             this.step = step;
             this.sequence = sequence;
             this.term = term;
+        }
+
+        /** Only once it has begun. */
+        StoppableCall execution() {
+            return Objects.requireNonNull(execution);
         }
 
         CallbackQueue queue() {
@@ -98,7 +97,7 @@ public final class CallbackQueue {
     CallbackQueue(Executor executor, Executor nextTick, Duration limit, LeadershipLog log) {
         this.executor = executor;
         this.nextTick = nextTick;
-        this.limitTicks = Math.max(TICKS_PER_SECOND, limit.dividedBy(TICK));
+        this.limit = limit.compareTo(GRACE) < 0 ? GRACE : limit;
         this.log = log;
     }
 
@@ -193,8 +192,7 @@ public final class CallbackQueue {
 
     private void continueOnSpareThread() {
         Thread spare = new Thread(this::drain, "omnipaxos-spare-callbacks");
-        spare.setContextClassLoader(
-                Objects.requireNonNull(abandoned.get(0).thread).getContextClassLoader());
+        spare.setContextClassLoader(abandoned.get(0).execution().thread().getContextClassLoader());
         spare.setDaemon(true);
         spare.start();
     }
@@ -210,7 +208,7 @@ public final class CallbackQueue {
                 } catch (Throwable failure) {
                     log.listenerFailed(call.step.kind().name(), failure);
                 }
-                boolean interrupted = Objects.requireNonNull(call.interrupter).endAndClear();
+                boolean interrupted = call.execution().end();
                 call = finishAndBegin(call, interrupted, sequence);
             }
         } finally {
@@ -242,8 +240,8 @@ public final class CallbackQueue {
                 nextTick.execute(this::tick);
                 ticking = true;
             }
-            call.thread = Thread.currentThread();
-            call.interrupter = new Interrupter(call.thread);
+            call.execution = new StoppableCall(Thread.currentThread(), limit, GRACE);
+            call.beganNanos = System.nanoTime();
             running = call;
         }
         return call;
@@ -324,15 +322,16 @@ public final class CallbackQueue {
                 endTenure();
             }
             String description = call.step.description();
-            if (description != null && !ShutdownThreads.waitsForShutdown(call.thread)) {
-                watch(call, description, Objects.requireNonNull(call.thread));
+            if (description != null && !call.execution().waitsForShutdown()) {
+                watch(call, description);
             }
         }
     }
 
-    private void watch(Call call, String description, Thread thread) {
-        if (++call.ticks == limitTicks && !call.is(Kind.REVOKED)) {
-            log.callbackIsOverdue(description, TICK.multipliedBy(limitTicks), thread);
+    private void watch(Call call, String description) {
+        StoppableCall execution = call.execution();
+        if (execution.tick() && !call.is(Kind.REVOKED)) {
+            log.callbackIsOverdue(description, limit, execution.thread());
         }
         Call revocation = firstWaiting(Kind.REVOKED);
         Call election = firstWaiting(Kind.ELECTED);
@@ -342,7 +341,7 @@ public final class CallbackQueue {
                 endedTerms().forEach(Term::revocationIsDelayed);
             }
             if (!enforced) {
-                if (resumed && call.ticks >= limitTicks) {
+                if (resumed && execution.isOverdue()) {
                     waiting.stream()
                             .filter(next -> next.sequence > enforcedSequence && next.term.hasEnded())
                             .forEach(next -> next.term.resumeAs(term));
@@ -353,20 +352,23 @@ public final class CallbackQueue {
             }
         }
         // Elected callbacks keep their order while the leadership lasts, because they may depend on each other.
-        boolean blocks = revocation != null || (!call.is(Kind.ELECTED) && election != null);
-        if (!blocks || call.ticks < limitTicks) {
-            return;
+        if (revocation != null || (!call.is(Kind.ELECTED) && election != null)) {
+            boolean interrupts = revocation != null && !call.is(Kind.REVOKED);
+            execution.stop(() -> interrupts && cancelEndedTerms(description), () -> abandon(call, description));
         }
-        if (call.blockingTicks++ == 0 && revocation != null && !call.is(Kind.REVOKED)) {
-            endedTerms().forEach(Term::cancel);
-            log.callbackIsInterrupted(description);
-            Objects.requireNonNull(call.interrupter).interrupt();
-        } else if (call.blockingTicks > TICKS_PER_SECOND) {
-            log.callbackIsAbandoned(description, thread);
-            release(call);
-            abandoned.add(call);
-            continueOnSpareThread();
-        }
+    }
+
+    private boolean cancelEndedTerms(String interrupted) {
+        endedTerms().forEach(Term::cancel);
+        log.callbackIsInterrupted(interrupted);
+        return true;
+    }
+
+    private void abandon(Call call, String description) {
+        log.callbackIsAbandoned(description, call.execution().thread());
+        release(call);
+        abandoned.add(call);
+        continueOnSpareThread();
     }
 
     private List<Term> endedTerms() {
@@ -380,17 +382,36 @@ public final class CallbackQueue {
                 .orElse(null);
     }
 
+    synchronized CallbackProgress progress() {
+        Call call = running;
+        if (call == null) {
+            return waiting.stream().allMatch(this::mustWait) ? CallbackProgress.IDLE : CallbackProgress.RUNNING;
+        }
+        StoppableCall execution = call.execution();
+        if (execution.isOverdue() || execution.waitsForShutdown()) {
+            return CallbackProgress.OVERDUE;
+        }
+        return System.nanoTime() - call.beganNanos >= BLOCKED_NANOS && waitsForAnotherThread(execution.thread())
+                ? CallbackProgress.BLOCKED
+                : CallbackProgress.RUNNING;
+    }
+
+    /** A thread that sleeps has no blocker. */
+    private static boolean waitsForAnotherThread(Thread thread) {
+        Thread.State state = thread.getState();
+        return state != Thread.State.RUNNABLE
+                && (state != Thread.State.TIMED_WAITING || LockSupport.getBlocker(thread) != null);
+    }
+
     /** Returns the threads that are running a callback. */
     synchronized List<Thread> threads() {
-        return unfinished().stream()
-                .map(call -> Objects.requireNonNull(call.thread))
-                .toList();
+        return unfinished().stream().map(call -> call.execution().thread()).toList();
     }
 
     /** Returns the callbacks that have exceeded the limit. */
     public synchronized List<Overdue> overdue() {
         List<Overdue> overdue = unfinished().stream()
-                .filter(call -> call.ticks >= limitTicks)
+                .filter(call -> call.execution().isOverdue())
                 .map(call -> new Overdue(Objects.requireNonNull(call.step.description()), false))
                 .toList();
         return overdue.isEmpty() && lastInterrupted != null ? List.of(new Overdue(lastInterrupted, true)) : overdue;

@@ -47,6 +47,11 @@ public interface Grantor {
     /** Running work has begun to need an extended lease. Thread-safe. */
     default void extendLease() {}
 
+    /** See {@code WorkMonitor.holdsBack}. Thread-safe. */
+    default boolean holdsBack(Object job) {
+        return false;
+    }
+
     /** Called when a handover begins. The release also waits for the returned future. */
     default CompletableFuture<Void> readyToRelease() {
         return CompletableFuture.completedFuture(null);

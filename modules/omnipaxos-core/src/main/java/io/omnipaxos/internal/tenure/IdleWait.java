@@ -1,36 +1,146 @@
 package io.omnipaxos.internal.tenure;
 
 import io.omnipaxos.internal.token.AdmittedWork;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for a moment at which a handover disturbs no work, and lets new work start meanwhile. If runs always overlap, there is no such
- * moment. The wait then ends once all running work has been replaced three times. Not thread-safe.
+ * Finds the moment for a handover that nobody is waiting for, such as a failback. Tasks, calls and other jobs continue until then.
+ *
+ * <ul>
+ *   <li>When the last long run has ended, the next one is held back for as long as the handover needs to begin.
+ *   <li>If runs always overlap, the job with the oldest run is held back after that run, at first for as long as the run took. So a
+ *       long job waits for the shorter ones, and not the reverse.
+ *   <li>Calls cannot be held back. If they always overlap and end within the drain timeout, the handover waits for them.
+ *   <li>A write must just have succeeded. An idle leader outlasts a stalled disk, but a handover would not.
+ * </ul>
+ *
+ * <p>A <em>generation</em> is the work that runs at one moment. The next one begins when all of it has ended. Thread-safe.
  */
 public final class IdleWait {
 
+    /** The number of generations after which work is taken to overlap always. */
     private static final int GENERATIONS = 3;
 
-    private final LocalLeadership leadership;
-    private final long beganNanos;
-    private List<? extends AdmittedWork> generation = List.of();
-    private int generations;
+    private static final long SHORT_NANOS = AdmittedWork.SHORT_RUN.toNanos();
 
-    public IdleWait(LocalLeadership leadership, long nowNanos) {
+    /** Covers a few polls and a write. */
+    private static final long MOMENT_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final long MIN_PROBE_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long LOST_PROBE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final LocalLeadership leadership;
+    private final Supplier<BooleanSupplier> probes;
+    private final long drainNanos;
+    private final IdentityHashMap<Object, Long> heldUntilNanos = new IdentityHashMap<>();
+    private long allHeldUntilNanos;
+    private long polledNanos;
+
+    private List<? extends AdmittedWork> generation = List.of();
+    private long generationBeganNanos;
+    private long lastGenerationNanos;
+    private int generations;
+    private int longGenerations;
+
+    /** The oldest work at the last poll, unless it was short. */
+    private @Nullable AdmittedWork oldest;
+
+    private @Nullable BooleanSupplier probe;
+    private long probedNanos;
+
+    /** @param probes starts a write, and returns a test of whether it has succeeded; must not block */
+    public IdleWait(LocalLeadership leadership, Supplier<BooleanSupplier> probes, long nowNanos) {
         this.leadership = leadership;
-        this.beganNanos = nowNanos;
+        this.probes = probes;
+        this.drainNanos = leadership.renewal().drainTimeout().toNanos();
+        this.allHeldUntilNanos = nowNanos;
+        this.polledNanos = nowNanos;
+        this.generationBeganNanos = nowNanos;
+        this.probedNanos = nowNanos - MIN_PROBE_NANOS;
     }
 
     /** Returns whether the handover should begin now. Call it several times a second. */
-    public boolean isOver() {
-        if (generation.stream().anyMatch(AdmittedWork::isAwaited)) {
+    public synchronized boolean isOver(long nowNanos) {
+        if (!isPolled(nowNanos)) {
+            probe = null;
+        }
+        polledNanos = nowNanos;
+        List<? extends AdmittedWork> running = leadership.awaitedWork().toList();
+        countGenerations(running, nowNanos);
+        followOldest(running, nowNanos);
+        boolean drainsCalls = generations >= GENERATIONS
+                && lastGenerationNanos < drainNanos
+                && nowNanos - generationBeganNanos < MOMENT_NANOS;
+        if (running.stream()
+                .anyMatch(work -> work.ageNanos(nowNanos) >= SHORT_NANOS && (work.job() != null || !drainsCalls))) {
+            allHeldUntilNanos = nowNanos;
+            probe = null;
             return false;
         }
-        generation = leadership.awaitedWork().toList();
-        return generation.isEmpty() || ++generations > GENERATIONS;
+        if (!hasJustWritten(nowNanos)) {
+            return false;
+        }
+        // First, because a run that begins before the handover does may be a long one.
+        allHeldUntilNanos = nowNanos + MOMENT_NANOS / 2;
+        return leadership.awaitedWork().allMatch(work -> work.job() == null && drainsCalls);
     }
 
-    public long elapsedNanos(long nowNanos) {
-        return nowNanos - beganNanos;
+    /** Returns whether a job must not start a run now. */
+    public synchronized boolean holdsBack(Object job, long nowNanos) {
+        boolean hasJustEnded = oldest != null && job.equals(oldest.job()) && !oldest.isAwaited();
+        return isPolled(nowNanos)
+                && (hasJustEnded
+                        || nowNanos - allHeldUntilNanos < 0
+                        || nowNanos - heldUntilNanos.getOrDefault(job, nowNanos) < 0);
+    }
+
+    /** Returns whether the handover is still wanted. */
+    public synchronized boolean isPolled(long nowNanos) {
+        return nowNanos - polledNanos < MOMENT_NANOS;
+    }
+
+    private void countGenerations(List<? extends AdmittedWork> running, long nowNanos) {
+        if (generation.stream().noneMatch(AdmittedWork::isAwaited)) {
+            if (!generation.isEmpty()) {
+                lastGenerationNanos = nowNanos - generationBeganNanos;
+                generations++;
+                longGenerations += lastGenerationNanos >= SHORT_NANOS ? 1 : 0;
+            }
+            generation = running;
+            generationBeganNanos = nowNanos;
+        }
+    }
+
+    /** The hold grows with each further generation, because jobs with runs of different lengths may otherwise never meet. */
+    private void followOldest(List<? extends AdmittedWork> running, long nowNanos) {
+        int factor = Math.max(0, longGenerations - GENERATIONS + 1);
+        Object job = oldest == null || oldest.isAwaited() ? null : oldest.job();
+        if (oldest != null && job != null) {
+            heldUntilNanos.put(job, nowNanos + MOMENT_NANOS + factor * oldest.ageNanos(nowNanos));
+        }
+        oldest = running.stream()
+                .filter(work -> work.ageNanos(nowNanos) >= SHORT_NANOS)
+                .max(Comparator.comparingLong(work -> work.ageNanos(nowNanos)))
+                .orElse(null);
+        // Holding jobs back does not help against a long call.
+        if (oldest != null && (factor == 0 || (oldest.job() == null && oldest.ageNanos(nowNanos) > drainNanos))) {
+            heldUntilNanos.clear();
+        }
+    }
+
+    private boolean hasJustWritten(long nowNanos) {
+        if (nowNanos - probedNanos >= (probe == null ? MIN_PROBE_NANOS : LOST_PROBE_NANOS)) {
+            probe = probes.get();
+            probedNanos = nowNanos;
+        }
+        boolean written = probe != null && probe.getAsBoolean();
+        probe = written ? null : probe;
+        return written;
     }
 }

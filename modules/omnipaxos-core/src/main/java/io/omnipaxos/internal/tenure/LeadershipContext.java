@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
  * @param answers completes the futures that the application receives
  * @param observer called on the loop, so it must not block or throw
  * @param events records events for the node's status
- * @param stopping whether the node is shutting down; called on the loop
+ * @param stopping whether the node is shutting down; thread-safe
  */
 public record LeadershipContext(
         NodeSettings settings,

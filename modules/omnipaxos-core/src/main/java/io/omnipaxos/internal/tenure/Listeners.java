@@ -23,6 +23,9 @@ final class Listeners {
     /** Null between a revocation and the next election. */
     private volatile @Nullable Election election;
 
+    /** The token of the current election, once its calls are queued; otherwise 0. */
+    private volatile long queuedToken;
+
     private long lastToken;
 
     /** One call of {@code elected}. Not a record, because a tenure that resumes is elected again. */
@@ -67,7 +70,13 @@ final class Listeners {
             lastToken = tenure.fencingToken();
             election = new Election(tenure);
             call(queue, Kind.ELECTED, "elected", listener -> listener.elected(tenure));
+            queuedToken = tenure.fencingToken();
         }
+    }
+
+    /** Thread-safe. */
+    boolean hasQueuedElection(long token) {
+        return queuedToken == token;
     }
 
     /** As {@link #suspended}, for a tenure that will not resume. */
@@ -88,6 +97,7 @@ final class Listeners {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> returned = new CompletableFuture<>();
+        queuedToken = 0;
         queue.endTerm(steps(Kind.REVOKED, "revoked", listener -> listener.revoked(ended.tenure, reason)));
         // Only now, so that the call can be repeated after running out of memory.
         election = null;

@@ -6,10 +6,12 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.concurrent.StoppableCall;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.Listeners.Election;
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.token.CallbackProgress;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.internal.token.WorkMonitor;
 import io.omnipaxos.internal.token.WorkOwner;
@@ -143,7 +145,7 @@ public final class LocalLeadership implements Leadership {
     /** Begins to use the threads of a node. A leadership can be started again after {@link #stop}. */
     public void start(LeadershipContext context) {
         CallbackQueue callbacks = new CallbackQueue(
-                context.callbacks(), CallbackQueue.NEXT_TICK, context.settings().revokeTimeout(), log);
+                context.callbacks(), StoppableCall.NEXT_TICK, context.settings().revokeTimeout(), log);
         lastCallbacks = callbacks;
         started = new Started(
                 context, callbacks, new HandoverRequests(grantor, context, log), new MemoryRetry(context.loop()::fail));
@@ -568,6 +570,26 @@ public final class LocalLeadership implements Leadership {
         @Override
         public void extendLease() {
             grantor.extendLease();
+        }
+
+        @Override
+        public Duration handoverTimeout() {
+            Started current = started;
+            return current == null ? Duration.ZERO : current.context().drainTimeout();
+        }
+
+        @Override
+        public boolean holdsBack(Object job) {
+            return grantor.holdsBack(job);
+        }
+
+        @Override
+        public CallbackProgress callbackProgress(long token) {
+            Lease lease = admissions.usableLease();
+            boolean due = lease != null && lease.fencingToken() == token && !listeners.hasQueuedElection(token);
+            CallbackQueue callbacks = lastCallbacks;
+            CallbackProgress progress = callbacks == null ? CallbackProgress.IDLE : callbacks.progress();
+            return due && progress == CallbackProgress.IDLE ? CallbackProgress.RUNNING : progress;
         }
 
         @Override

@@ -51,6 +51,16 @@ public interface AdmittedWork {
     /** Returns whether this work has the token, depends on it, and is long. */
     boolean needsExtendedLease(long token, long nowNanos);
 
+    /** Returns the time since its admission. */
+    long ageNanos(long nowNanos);
+
+    /** Declares that this work is a run of a job, which asks {@link WorkMonitor#holdsBack} before each run. */
+    void setJob(Object job);
+
+    /** Returns the job of the outermost work, or null if that is not a run. */
+    @Nullable
+    Object job();
+
     /** Returns whether this work is running and ends by itself: it is neither abandoned nor continuous. */
     boolean isAwaited();
 

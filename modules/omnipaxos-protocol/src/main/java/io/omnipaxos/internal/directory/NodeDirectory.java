@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names, versions and start times of the members, and of the nodes that left most recently. They are only displayed; no
- * decision depends on them. Thread-safe.
+ * What the members, and the nodes that left most recently, have announced about themselves. Names, versions and start times are only
+ * displayed. Whether a node is the last choice as a leader affects no safety property. Thread-safe.
  */
 public final class NodeDirectory {
 
@@ -40,6 +40,7 @@ public final class NodeDirectory {
 
     private Set<Long> members = Set.of();
     private long wallOffset;
+    private boolean ownLastChoice;
 
     /** Implemented by the host of a node that has a name, and by the receiver that a node gives to its transport. */
     public interface Provider {
@@ -152,7 +153,28 @@ public final class NodeDirectory {
                         profile.name(),
                         profile.applicationVersion(),
                         profile.incarnation(),
-                        monotonicMillis.getAsLong() - own.startedMillis);
+                        monotonicMillis.getAsLong() - own.startedMillis,
+                        ownLastChoice,
+                        null);
+    }
+
+    /** Sets what the local node announces as {@link NodeProfile#lastChoice}. */
+    public synchronized void setLastChoice(boolean lastChoice) {
+        ownLastChoice = lastChoice && own.profile != null;
+    }
+
+    /** Returns whether a node, which may be the local one, announces that it is the last choice. */
+    public synchronized boolean isLastChoice(long pid) {
+        if (pid == ownPid) {
+            return ownLastChoice;
+        }
+        NodeProfile profile = entry(pid).profile;
+        return profile != null && profile.lastChoice();
+    }
+
+    /** Returns whether any other member has announced itself, and not as the last choice. */
+    public synchronized boolean hasEligiblePeer() {
+        return members.stream().anyMatch(pid -> pid != ownPid && entry(pid).profile != null && !isLastChoice(pid));
     }
 
     /**

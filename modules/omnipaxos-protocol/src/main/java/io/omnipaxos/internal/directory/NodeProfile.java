@@ -5,12 +5,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a process announces about itself. Its texts are only displayed, so unprintable and excess characters are dropped.
  *
- * <p>Among peers it is part of an announcement. In database mode its first four fields end the entry that opens a session,
+ * <p>Among peers it is part of an announcement. In database mode its first five fields end the entry that opens a session,
  * which a replica repeats when another session opens. Release 0.3.0 skips them in both places.
  *
  * @param applicationVersion empty if it is unknown
  * @param incarnation differs between processes that have the same pid
  * @param uptimeMillis when this profile was created. Unlike a start time, it does not depend on synchronized clocks
+ * @param lastChoice whether the node should lead only if no other can. Releases up to 0.6.0 skip it
  * @param membership announced only among peers, or null. Releases up to 0.5.0 skip it
  */
 public record NodeProfile(
@@ -18,6 +19,7 @@ public record NodeProfile(
         String applicationVersion,
         long incarnation,
         long uptimeMillis,
+        boolean lastChoice,
         @Nullable MembershipReport membership) {
 
     /** The maximum length of a name or version, in code points. */
@@ -33,11 +35,11 @@ public record NodeProfile(
     }
 
     public NodeProfile(String name, String applicationVersion, long incarnation, long uptimeMillis) {
-        this(name, applicationVersion, incarnation, uptimeMillis, null);
+        this(name, applicationVersion, incarnation, uptimeMillis, false, null);
     }
 
     public NodeProfile with(MembershipReport report) {
-        return new NodeProfile(name, applicationVersion, incarnation, uptimeMillis, report);
+        return new NodeProfile(name, applicationVersion, incarnation, uptimeMillis, lastChoice, report);
     }
 
     /** Returns the part of the text that fits into one line of a log. */

@@ -1,7 +1,6 @@
 package io.omnipaxos.spring.lifecycle;
 
-import io.omnipaxos.internal.concurrent.Interrupter;
-import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.concurrent.StoppableCall;
 import io.omnipaxos.internal.concurrent.ThreadStack;
 import io.omnipaxos.internal.node.ComponentProblem;
 import java.time.Duration;
@@ -31,15 +30,14 @@ final class MemberControl {
     private CompletableFuture<Void> lateStop = CompletableFuture.completedFuture(null);
 
     /** A call of {@link Supervision#check}, which may start the member. */
-    private static final class Check {
+    private final class Check {
 
-        private final Thread thread = Thread.currentThread();
-        private final Interrupter interrupter = new Interrupter(thread);
+        private final StoppableCall call = new StoppableCall(Thread.currentThread(), startLimit, GRACE);
         private final CompletableFuture<Void> returned = new CompletableFuture<>();
         private CompletableFuture<Void> forcedStop = CompletableFuture.completedFuture(null);
         private boolean obsolete;
         private boolean reported;
-        private boolean interrupted;
+        private BooleanSupplier resumed = () -> false;
     }
 
     /** @param startLimit how long a start may outlast the leadership */
@@ -70,7 +68,7 @@ final class MemberControl {
         } catch (RuntimeException failure) {
             LOGGER.debug("Failed to check {}", supervision.member().description(), failure);
         } finally {
-            current.interrupter.endAndClear();
+            current.call.end();
             finish(current);
         }
     }
@@ -96,8 +94,9 @@ final class MemberControl {
             lateStop =
                     current.returned.thenCompose(returned -> current.forcedStop).thenCompose(stopped -> stopNow());
             unlessReturned(current, GRACE, () -> report(current));
+            watch(current);
         }
-        unlessReturned(current, startLimit, () -> interrupt(current, resumed));
+        current.resumed = resumed;
         CompletableFuture<Void> awaited = lateStop.copy();
         unlessReturned(current, current.reported ? Duration.ZERO : GRACE, () -> awaited.complete(null));
         return awaited;
@@ -110,7 +109,7 @@ final class MemberControl {
 
     /** Returns whether a start has outlasted its leadership, and the member has not stopped yet. */
     synchronized boolean isStoppingLate() {
-        return !lateStop.isDone() && !(check != null && ShutdownThreads.waitsForShutdown(check.thread));
+        return !lateStop.isDone() && !(check != null && check.call.waitsForShutdown());
     }
 
     private void unlessReturned(Check current, Duration delay, Runnable action) {
@@ -131,16 +130,20 @@ final class MemberControl {
                         + " after {} s unless the leadership resumes, and stopped when it returns",
                 startDescription(),
                 startLimit.toSeconds(),
-                new ThreadStack(current.thread));
+                new ThreadStack(current.call.thread()));
     }
 
-    private void interrupt(Check current, BooleanSupplier resumed) {
-        if (!current.interrupted && !resumed.getAsBoolean() && !ShutdownThreads.waitsForShutdown(current.thread)) {
-            current.interrupted = true;
-            current.interrupter.interrupt();
-            // A loop in start() may end only when stop() clears its flag.
-            unlessReturned(current, GRACE, () -> current.forcedStop = supervision.stop());
-        }
+    private void watch(Check current) {
+        unlessReturned(current, StoppableCall.TICK, () -> {
+            watch(current);
+            if (current.resumed.getAsBoolean()) {
+                current.call.reprieve();
+            } else {
+                current.call.tick();
+                // A loop in start() may end only when stop() clears its flag.
+                current.call.stop(() -> true, () -> current.forcedStop = supervision.stop());
+            }
+        });
     }
 
     synchronized @Nullable ComponentProblem problem() {

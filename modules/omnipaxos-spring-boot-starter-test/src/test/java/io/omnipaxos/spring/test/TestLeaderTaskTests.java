@@ -7,7 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
+import io.omnipaxos.spring.OnLeaderRevoked;
 import io.omnipaxos.spring.WhileLeader;
+import io.omnipaxos.spring.state.ReplicatedMap;
+import io.omnipaxos.spring.state.ReplicatedMaps;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,6 +39,8 @@ class TestLeaderTaskTests {
     @BeforeEach
     void reset() {
         script.calls.clear();
+        script.checkpoint = () -> {};
+        script.unit = null;
         script.cleanup = CompletableFuture.completedFuture(null);
     }
 
@@ -73,6 +79,38 @@ class TestLeaderTaskTests {
     }
 
     @Test
+    void aHandoverLetsTheOpenUnitFinishBeforeTheRevokedCallbackOfItsBean() {
+        script.unit = new CompletableFuture<>();
+        leadership.elect();
+        await().until(() -> script.calls.contains("unit began"));
+
+        CompletableFuture<Boolean> resigned = leadership.resign();
+        await().until(() -> !leadership.isLeader());
+        await().during(Duration.ofMillis(200)).until(() -> !script.calls.contains("revoked"));
+        script.unit.complete(null);
+
+        assertThat(resigned.join()).isTrue();
+        assertThat(script.calls)
+                .containsSubsequence("unit finished", "revoked")
+                .containsSubsequence("unit finished", "interrupted");
+    }
+
+    @Test
+    void aCheckpointIsWrittenAfterTheInterrupt(@Autowired ReplicatedMaps maps) {
+        ReplicatedMap<String> positions = maps.get("positions");
+        script.checkpoint = () -> {
+            Thread.currentThread().interrupt();
+            positions.put("relay", "17");
+            script.calls.add("stored");
+        };
+        leadership.elect();
+
+        assertThat(leadership.resign().join()).isTrue();
+
+        assertThat(script.calls).endsWith("interrupted", "stored");
+    }
+
+    @Test
     @Tag("long")
     void aTaskThatOutlastsItsTestFailsIt() {
         script.cleanup = new CompletableFuture<>();
@@ -88,14 +126,24 @@ class TestLeaderTaskTests {
 
         final List<String> calls = new CopyOnWriteArrayList<>();
         volatile CompletableFuture<Void> cleanup;
+        volatile Runnable checkpoint;
+        volatile CompletableFuture<Void> unit;
 
         void run(Leadership leadership) {
             calls.add("runs " + leadership.fencingToken());
+            if (unit != null) {
+                leadership.run(token -> {
+                    calls.add("unit began");
+                    unit.join();
+                    calls.add(Thread.currentThread().isInterrupted() ? "unit interrupted" : "unit finished");
+                });
+            }
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException stopped) {
                 calls.add("interrupted");
                 cleanup.join();
+                checkpoint.run();
             }
         }
     }
@@ -123,6 +171,13 @@ class TestLeaderTaskTests {
         @OnLeaderElected
         void prepare() {
             script.calls.add("elected");
+        }
+
+        @OnLeaderRevoked
+        void save() {
+            if (script.unit != null) {
+                script.calls.add("revoked");
+            }
         }
 
         void flush() {}

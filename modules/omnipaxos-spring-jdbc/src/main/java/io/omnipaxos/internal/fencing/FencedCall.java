@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.concurrent.Confinement;
+import io.omnipaxos.internal.fencing.AutoCommitWrites.Finding;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.FencedMethod;
 import io.omnipaxos.internal.guard.JobRun;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -207,17 +209,22 @@ final class FencedCall {
             database.deleteOldTimes(grant, grant.run);
         }
         if (succeeded && !grant.hasTransactions()) {
-            warnOfAutoCommit(method, "has run without a transaction, and its code writes outside one");
+            warnOfAutoCommit(method, grant.beans, "has run without a transaction, and its code writes outside one");
         }
     }
 
-    static void warnOfAutoCommit(FencedMethod method, String finding) {
-        if (method.hasWarned().compareAndSet(false, true) && AutoCommitWrites.occurIn(method)) {
-            LOGGER.warn(
-                    "The fenced method {} {}. Such statements are not"
-                            + " fenced: give each unit of work a transaction, with @Transactional or a TransactionTemplate",
-                    method,
-                    finding);
+    /** Reads the code of a method once. */
+    static void warnOfAutoCommit(FencedMethod method, @Nullable ConfigurableListableBeanFactory beans, String finding) {
+        if (method.hasWarned().compareAndSet(false, true) && AutoCommitWrites.search(method, beans) == Finding.WRITES) {
+            warnUnfenced(method, finding);
         }
+    }
+
+    static void warnUnfenced(FencedMethod method, String finding) {
+        LOGGER.warn(
+                "The fenced method {} {}. Such statements are not"
+                        + " fenced: give each unit of work a transaction, with @Transactional or a TransactionTemplate",
+                method,
+                finding);
     }
 }

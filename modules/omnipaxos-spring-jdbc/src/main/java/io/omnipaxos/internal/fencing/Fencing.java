@@ -101,7 +101,10 @@ public final class Fencing implements CallFencing {
         }
         Grant grant = grant(settings, name, leadership, token, null);
         grant.blocksSuccessor = true;
-        return FencedCall.proceed(() -> FencedCall.proceedToMethod(call, method, known), method, grant);
+        return FencedCall.proceed(
+                () -> FencedCall.proceedToMethod(() -> known.proceedAsTask(call, method, grant), method, known),
+                method,
+                grant);
     }
 
     private Grant grant(
@@ -111,6 +114,7 @@ public final class Fencing implements CallFencing {
         Grant grant = new Grant(settings, resource, token, () -> leadership.leaseState(token), run);
         // Any method of the leadership may be the first to raise its row.
         grant.endsFormerTransactions = run != null || hasTasks;
+        grant.beans = managers == null ? null : managers.beans();
         return grant;
     }
 
@@ -205,7 +209,7 @@ public final class Fencing implements CallFencing {
         FencedMethod method = FencedMethod.of(type, task);
         if (managers != null && applies(method, method.isExplicit())) {
             hasTasks = true;
-            FencedCall.warnOfAutoCommit(method, "writes outside a transaction");
+            FencedCall.warnOfAutoCommit(method, managers.beans(), "writes outside a transaction");
         }
         return check(type, task, false);
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /** The leadership or lock of one fenced call. It travels in the {@link WorkContext}. Thread-safe. */
 final class Grant {
@@ -48,6 +49,9 @@ final class Grant {
 
     /** Whether the former holder of the resource may have left such work in an open transaction. */
     volatile boolean endsFormerTransactions;
+
+    /** The beans that the method may call, if they are known. */
+    volatile @Nullable ConfigurableListableBeanFactory beans;
 
     private final Supplier<LeaseState> lease;
     private volatile boolean released;

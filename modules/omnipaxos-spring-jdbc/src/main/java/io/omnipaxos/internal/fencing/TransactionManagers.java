@@ -2,6 +2,7 @@ package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
+import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.FencedMethod;
 import io.omnipaxos.spring.StartupFault;
 import java.sql.SQLException;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
@@ -50,6 +52,8 @@ final class TransactionManagers {
     /** For methods without a transaction of their own, the database of the default manager, unless it depends on the caller. */
     private final Map<FencedMethod, FencedDatabase> defaults = new ConcurrentHashMap<>();
 
+    private final Set<FencedMethod> examinedTasks = ConcurrentHashMap.newKeySet();
+
     TransactionManagers(
             FencingSettings settings, ConfigurableListableBeanFactory beans, BooleanSupplier initialization) {
         this.settings = settings;
@@ -67,6 +71,24 @@ final class TransactionManagers {
                 throw FencedDatabase.translate(failure);
             }
         }
+    }
+
+    ConfigurableListableBeanFactory beans() {
+        return beans;
+    }
+
+    /** Continues a task, and warns once if it uses its database without a transaction although its code did not show that. */
+    @Nullable
+    Object proceedAsTask(Continuation task, FencedMethod method, Grant grant) throws Throwable {
+        FencedDatabase database = defaults.get(method);
+        return database == null || !method.isExplicit() || examinedTasks.contains(method)
+                ? task.proceed()
+                : UnfencedUse.watch(task, database.dataSource(), grant, () -> {
+                    if (examinedTasks.add(method)
+                            && AutoCommitWrites.search(method, beans) == AutoCommitWrites.Finding.NOTHING) {
+                        FencedCall.warnUnfenced(method, "uses the database, but has begun no transaction");
+                    }
+                });
     }
 
     boolean beginsWritingTransaction(FencedMethod method) {

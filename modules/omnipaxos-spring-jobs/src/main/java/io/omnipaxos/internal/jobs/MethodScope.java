@@ -1,8 +1,12 @@
 package io.omnipaxos.internal.jobs;
 
 import io.omnipaxos.internal.jobs.runtime.JobScope;
+import io.omnipaxos.internal.preparation.Preparations;
+import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +19,8 @@ final class MethodScope implements JobScope {
     private final JobService records;
     private volatile Runnable nameRequest = () -> {};
 
+    private volatile Supplier<Preparations.@Nullable Bean> bean = () -> null;
+
     MethodScope(String leadershipName, JobService records) {
         this.leadershipName = leadershipName;
         this.records = records;
@@ -22,6 +28,16 @@ final class MethodScope implements JobScope {
 
     void onNameNeeded(Runnable request) {
         nameRequest = request;
+    }
+
+    void setBean(Supplier<Preparations.@Nullable Bean> lookup) {
+        bean = lookup;
+    }
+
+    @Override
+    public boolean isPreparing(TokenRenewal leadership, long token) {
+        Preparations.Bean known = bean.get();
+        return known != null && known.isPreparing(leadership, token);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.omnipaxos.internal.jobs.runtime.TimerBinding;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -152,6 +153,14 @@ public final class NodeJobs implements AutoCloseable {
                                 name);
                 request.run();
             });
+        }
+    }
+
+    /** Lets the runs of a job wait for the elected callbacks of its bean. */
+    public void setBean(String name, Object bean, Preparations preparations) {
+        Job job = jobs.get(name);
+        if (job != null && job.scope() instanceof MethodScope scope) {
+            scope.setBean(() -> preparations.find(scope.leadershipName(), bean));
         }
     }
 

@@ -7,6 +7,7 @@ import io.omnipaxos.internal.jobs.launch.JobRegistrar;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.shedlock.AdoptionSettings;
 import io.omnipaxos.internal.jobs.shedlock.ShedLockAdoption;
+import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.LeaderOnly;
@@ -166,7 +167,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         return adoption;
     }
 
-    /** Spring registers no task for the expression {@code -}, so the jobs learn of it here, once there is a scheduler. */
+    /** Spring registers no task for the expression {@code -}, so the jobs learn of that, and of their beans, once there is a scheduler. */
     private void reportSwitches() {
         TaskScheduler scheduler = registrar.getScheduler();
         if (scheduler == null || unreported.isEmpty()) {
@@ -180,6 +181,8 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         Optional.ofNullable(NodeJobs.in(beans))
                 .ifPresent(jobs -> switches.forEach((options, off) -> {
                     jobs.setSwitchedOff(options, off, clock);
+                    Optional.ofNullable(owners.get(options.name()))
+                            .ifPresent(owner -> jobs.setBean(options.name(), owner.bean(), Preparations.of(beans)));
                     if (!options.leadership().isEmpty()) {
                         beans.getBeanProvider(Coordinator.class)
                                 .ifAvailable(names ->

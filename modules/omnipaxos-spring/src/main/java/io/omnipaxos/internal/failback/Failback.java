@@ -4,8 +4,6 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.failback.FailbackPolicy.Decision;
 import io.omnipaxos.internal.failback.FailbackPolicy.View;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
-import io.omnipaxos.internal.tenure.IdleWait;
-import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.NodeStatus;
@@ -148,13 +146,12 @@ public final class Failback implements SmartLifecycle {
         private final FailbackPolicy policy;
         private final Duration maxSilence;
         private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
-        private @Nullable IdleWait wait;
         private String reason = "";
 
         Monitor(OmniPaxosNode node) {
             NodeSettings settings = node.settings();
             this.node = node;
-            this.leadership = (ClusterLeadership) ((LocalLeadership) node.leadership()).grantor();
+            this.leadership = ClusterLeadership.of(node.leadership());
             this.maxSilence =
                     settings.electionTimeout().multipliedBy(Timings.SILENCE).plus(settings.leaseDuration());
             Duration maxPause = settings.leaseDuration().plusMillis(INTERVAL_MILLIS);
@@ -172,22 +169,13 @@ public final class Failback implements SmartLifecycle {
                 LOG.info("Failback: {}", decision.reason());
             }
             reason = decision.reason();
-            if (decision.successor() == 0) {
-                wait = null;
-            } else if (wait == null) {
-                wait = new IdleWait(leadership.local(), view.nanos());
-            }
+
             if (mayAct && !decision.writes().isEmpty()) {
                 pending = write(decision.writes(), view.records());
-            } else if (mayAct && wait != null && wait.isOver()) {
+            } else if (mayAct && decision.successor() != 0 && leadership.isIdleFor(decision.successor())) {
                 pending = leadership
-                        .failBack(
-                                decision.successor(),
-                                wait,
-                                view.nanos(),
-                                () -> write(view.attempt(decision.successor()), Map.of()))
+                        .failBack(decision.successor(), () -> write(view.attempt(decision.successor()), Map.of()))
                         .thenAccept(given -> retryAtNanos = System.nanoTime() + (given ? 0 : RETRY.toNanos()));
-                wait = null;
             }
         }
 
@@ -205,7 +193,9 @@ public final class Failback implements SmartLifecycle {
                             System.nanoTime(),
                             status.leader().ballot(),
                             Objects.requireNonNullElse(status.fencingToken(), 0L),
-                            leadership.isHealthy(),
+                            leadership
+                                    .eligibility()
+                                    .mayTakeOverFrom(status.leader().pid()),
                             reached,
                             read());
         }

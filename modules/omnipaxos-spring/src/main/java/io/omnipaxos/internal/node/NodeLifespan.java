@@ -4,6 +4,7 @@ import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.names.ReservedNames;
+import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.node.AppendException;
@@ -66,6 +67,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     private final Settings settings;
 
     private volatile @Nullable Managed managed;
+    private volatile Eligibility.Application application = Eligibility.Application.READY;
     private volatile Stage stage = Stage.IDLE;
     private volatile NodeDemand demand = new NodeDemand(this::present);
 
@@ -135,6 +137,15 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         List<Class<?>> types = new ArrayList<>(needs.beanTypes());
         types.addAll(List.of(settings.nodeType(), StateMachine.class, Service.class, NodeObserver.class));
         managed = new Managed(node, needs, new NodeParts(beans, types, this::end));
+    }
+
+    /** Sets what the node learns about its application when it becomes a candidate. */
+    public void watch(Eligibility.Application watched) {
+        application = watched;
+    }
+
+    public Eligibility.Application application() {
+        return application;
     }
 
     /** Returns the coordinator's locks, whose use starts the node. */

@@ -1,14 +1,16 @@
 package io.omnipaxos.internal.tasks;
 
-import io.omnipaxos.internal.concurrent.Interrupter;
-import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.concurrent.StoppableCall;
 import io.omnipaxos.internal.concurrent.ThreadStack;
+import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.tasks.TaskStatus.State;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.tenure.Term;
 import io.omnipaxos.internal.text.Escapes;
 import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkMonitor;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -39,14 +41,18 @@ public final class LeaderTask {
     private static final Duration STABLE = Duration.ofMinutes(1);
 
     /** How long a task has for its cleanup once no handover waits for it. */
-    private static final int CLEANUP_SECONDS = 3;
+    private static final Duration CLEANUP = Duration.ofSeconds(3);
 
     private final String id;
     private final String name;
     private final BiConsumer<Duration, Runnable> timer;
     private final ThreadFactory threads;
 
+    /** Whether a stopped attempt has run for a second without a handover that waits for it. */
+    private volatile boolean late;
+
     // guarded by this
+    private boolean stuck;
     private @Nullable Assignment assignment;
 
     /** The last assignment, unless {@link #stop()} has withdrawn it. */
@@ -65,11 +71,13 @@ public final class LeaderTask {
 
         private final Assignment of;
         private final Thread thread = threads.newThread(() -> run(this));
-        private final Interrupter interrupter = new Interrupter(thread);
+        private final StoppableCall call = new StoppableCall(thread, Duration.ZERO, CLEANUP);
+        private final WorkUnits units = new WorkUnits(call);
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
         private final CompletableFuture<Void> endedOrStuck = new CompletableFuture<>();
+        private volatile TokenRenewal drain = TokenRenewal.NONE;
         private boolean stopped;
-        private int lateSeconds;
+        private int lateTicks;
 
         Attempt(Assignment of) {
             this.of = of;
@@ -122,18 +130,18 @@ public final class LeaderTask {
         }
     }
 
-    /** Interrupts the method. Does not block. */
+    /** Interrupts the method, in a handover after its open unit of work. Does not block. */
     public synchronized void stop() {
         assignment = null;
         resumable = null;
         Attempt running = attempt;
         if (running != null && !running.stopped) {
             running.stopped = true;
-            if (ShutdownThreads.waitsForShutdown(running.thread)) {
+            if (running.call.waitsForShutdown()) {
                 running.endedOrStuck.complete(null);
             } else {
-                watch(running);
-                running.interrupter.interruptInBackground();
+                // Unless this is a handover, the first check interrupts an open unit too.
+                watch(running, running.units.interruptBetweenUnits() ? StoppableCall.TICK : Duration.ZERO);
             }
         }
     }
@@ -164,10 +172,12 @@ public final class LeaderTask {
             AdmittedWork work = AdmittedWork.of(admission);
             if (work != null) {
                 work.markContinuous();
+                current.drain = work.renewal();
             }
             if (admission.fencingToken() == current.of.token() && begin(current)) {
                 LOGGER.info("Leader task {} starts with fencing token {}", id, admission.fencingToken());
                 try (Admission.Scope scope = admission.bind()) {
+                    current.units.attach();
                     current.of.method().proceed();
                 }
             }
@@ -175,7 +185,8 @@ public final class LeaderTask {
             failure = thrown;
         }
         // Some log appenders fail on an interrupted thread.
-        boolean unused = current.interrupter.end();
+        current.units.detach();
+        boolean unused = current.call.end();
         unused = Thread.interrupted();
         boolean refused = !current.begun.isDone() && (failure == null || failure instanceof NotLeaderException);
         // After a pause, the method can notice the loss of the lease before the node reports it.
@@ -188,6 +199,8 @@ public final class LeaderTask {
 
     private synchronized void finish(Attempt ended, @Nullable Throwable failure, boolean leads) {
         attempt = null;
+        stuck = false;
+        late = false;
         if (ended.stopped) {
             launch();
         } else if (leads) {
@@ -245,22 +258,49 @@ public final class LeaderTask {
         });
     }
 
-    private void watch(Attempt stopped) {
-        timer.accept(Duration.ofSeconds(1), () -> check(stopped, QuietChecks.isHandingOver(stopped.of.leadership())));
+    private void watch(Attempt stopped, Duration delay) {
+        timer.accept(delay, () -> check(stopped, QuietChecks.isHandingOver(stopped.of.leadership())));
     }
 
-    /** Repeats the interrupt, because a {@code catch} block or a library may have swallowed it. */
     private synchronized void check(Attempt stopped, boolean awaited) {
         if (!stopped.equals(attempt)) {
             return;
         }
-        watch(stopped);
-        if (!awaited && ++stopped.lateSeconds >= CLEANUP_SECONDS) {
-            if (stopped.endedOrStuck.complete(null)) {
-                LOGGER.error("Leader task {} {}", id, TaskStatus.STUCK, new ThreadStack(stopped.thread));
-            }
-            stopped.interrupter.interruptInBackground();
+        watch(stopped, StoppableCall.TICK);
+        stopped.units.tick(
+                awaited && stopped.drain instanceof WorkMonitor monitor ? monitor.handoverTimeout() : Duration.ZERO);
+        if (awaited) {
+            return;
         }
+        stopped.call.stop(() -> false, () -> reportStuck(stopped));
+        late = stopped.lateTicks >= StoppableCall.TICKS_PER_SECOND;
+        // A catch block or a library may have swallowed the interrupt.
+        if (stopped.lateTicks++ % StoppableCall.TICKS_PER_SECOND == 0 && stuck) {
+            stopped.call.interrupt();
+        }
+    }
+
+    private void reportStuck(Attempt stopped) {
+        stuck = true;
+        stopped.endedOrStuck.complete(null);
+        LOGGER.error("Leader task {} {}", id, TaskStatus.STUCK, new ThreadStack(stopped.thread));
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Returns whether the task is stuck, or may soon be reported as such. Does not take the monitor. */
+    boolean isLate() {
+        return late;
+    }
+
+    /** Completes once a task that is being stopped has finished its open unit of work, or was interrupted in it. */
+    public synchronized CompletableFuture<?> unitEnded() {
+        Attempt current = attempt;
+        return current == null || !current.stopped
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.anyOf(current.units.unitEnded(), current.endedOrStuck);
     }
 
     /** Completes once the last start or stop has taken effect, or the task is reported as stuck. */
@@ -285,7 +325,7 @@ public final class LeaderTask {
                 name,
                 state,
                 called == null ? null : called.of.token(),
-                called != null && called.lateSeconds >= CLEANUP_SECONDS,
+                stuck,
                 failures,
                 totalFailures,
                 failures == 0 ? null : lastFailure);

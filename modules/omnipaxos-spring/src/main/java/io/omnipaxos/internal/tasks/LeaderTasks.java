@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 
@@ -19,6 +21,8 @@ import org.springframework.beans.factory.DisposableBean;
 public final class LeaderTasks implements ComponentProblem.Source, DisposableBean {
 
     private final KeepAlive keepAlive = new KeepAlive();
+
+    private final List<LeaderTask> declared = new CopyOnWriteArrayList<>();
 
     // guarded by this
     private final Map<String, LeaderTask> tasks = new TreeMap<>();
@@ -39,6 +43,7 @@ public final class LeaderTasks implements ComponentProblem.Source, DisposableBea
             if (existing == null) {
                 LeaderTask task = new LeaderTask(unique, name, LeaderTasks::later);
                 tasks.put(unique, task);
+                declared.add(task);
                 observers.forEach(observer -> observer.accept(task));
                 return task;
             }
@@ -70,6 +75,14 @@ public final class LeaderTasks implements ComponentProblem.Source, DisposableBea
 
     public synchronized List<LeaderTask> all() {
         return List.copyOf(tasks.values());
+    }
+
+    /** Returns the names of the leaderships whose task could not start, because it has not stopped. Does not block. */
+    public Set<String> stuckLeaderships() {
+        return declared.stream()
+                .filter(LeaderTask::isLate)
+                .map(LeaderTask::name)
+                .collect(Collectors.toSet());
     }
 
     public List<TaskStatus> status() {

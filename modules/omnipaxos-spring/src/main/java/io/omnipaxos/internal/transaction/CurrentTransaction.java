@@ -20,6 +20,11 @@ public final class CurrentTransaction {
         return SUPPORTED && TransactionSynchronizationManager.isActualTransactionActive();
     }
 
+    /** Returns whether the thread may hold a connection, as in a transaction or with an open entity manager. */
+    public static boolean hasResources() {
+        return SUPPORTED && !TransactionSynchronizationManager.getResourceMap().isEmpty();
+    }
+
     /** Makes the commit fail if the database would silently roll back instead. The message begins with {@code work}. */
     public static void failSilentRollback(String work) {
         CommitChecks.PRESENT.ifPresent(checks -> checks.failSilentRollback(work));

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.callback;
 
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.node.OverdueCallbacks;
+import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -84,9 +85,11 @@ public final class CallbackPostProcessor
     public void afterSingletonsInstantiated() {
         findMissed();
         registry.get()
-                .prepare(beanFactory().getBeanProvider(OverdueCallbacks.class, false).stream()
-                        .findFirst()
-                        .orElseGet(OverdueCallbacks::new));
+                .prepare(
+                        beanFactory().getBeanProvider(OverdueCallbacks.class, false).stream()
+                                .findFirst()
+                                .orElseGet(OverdueCallbacks::new),
+                        Preparations.of(beanFactory()));
         List<List<Callback>> all;
         synchronized (this) {
             all = found == null ? List.of() : found;

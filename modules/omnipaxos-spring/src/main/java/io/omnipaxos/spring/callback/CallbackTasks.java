@@ -63,6 +63,11 @@ final class CallbackTasks {
         ofBean(bean).forEach(each -> each.task().settled().join());
     }
 
+    /** Waits for the open units of a bean's stopped tasks, whose position its revoked callback may save. */
+    void awaitUnits(Object bean) {
+        ofBean(bean).forEach(each -> each.task().unitEnded().join());
+    }
+
     /** Ends the tasks of a bean before it is destroyed. */
     void release(Object bean) {
         List<Declared> released = ofBean(bean);

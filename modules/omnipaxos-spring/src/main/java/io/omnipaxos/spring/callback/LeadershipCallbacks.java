@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.callback;
 
 import io.omnipaxos.internal.node.OverdueCallbacks;
+import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.CallbackStep;
 import io.omnipaxos.leadership.LeaderChange;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
@@ -63,7 +65,11 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     private final CallbackTasks tasks;
     private final AtomicReference<OverdueCallbacks> overdue;
+    private final AtomicReference<Preparations> preparations;
     private volatile @Nullable CallbackQueue queue;
+
+    /** Counts the calls that are due, but have not had their turn in the queue. */
+    private final AtomicInteger onTheirWay = new AtomicInteger();
 
     /** Keeps the callbacks in turn if the caller has no queue. */
     private final ReentrantLock turn = new ReentrantLock(true);
@@ -107,6 +113,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.name = "";
         this.tasks = new CallbackTasks(name);
         this.overdue = new AtomicReference<>(new OverdueCallbacks());
+        this.preparations = new AtomicReference<>(new Preparations());
         this.failures = new LongAdder();
         this.suspended = new AtomicBoolean();
         this.gate = new AtomicReference<>(() -> {});
@@ -123,6 +130,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.name = name;
         this.tasks = new CallbackTasks(name);
         this.overdue = unnamed.overdue;
+        this.preparations = unnamed.preparations;
         this.failures = unnamed.failures;
         this.suspended = unnamed.suspended;
         this.gate = unnamed.gate;
@@ -165,14 +173,22 @@ public final class LeadershipCallbacks implements LeadershipListener {
      * applications.
      */
     public void setSuspended(boolean suspend) {
-        suspended.set(suspend);
-        Stream.concat(Stream.of(this), named.values().stream()).forEach(each -> {
-            if (suspend) {
-                each.dispatcher.discardChange();
-            } else {
-                each.dispatcher.resume(each::runLate);
-            }
-        });
+        Supplier<Stream<LeadershipCallbacks>> dispatchers =
+                () -> Stream.concat(Stream.of(this), named.values().stream());
+        List<LeadershipCallbacks> known = dispatchers.get().toList();
+        known.forEach(each -> each.onTheirWay.incrementAndGet());
+        try {
+            suspended.set(suspend);
+            dispatchers.get().forEach(each -> {
+                if (suspend) {
+                    each.dispatcher.discardChange();
+                } else {
+                    each.dispatcher.resume(each::runLate);
+                }
+            });
+        } finally {
+            known.forEach(each -> each.onTheirWay.decrementAndGet());
+        }
     }
 
     /**
@@ -200,12 +216,17 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     /** Runs callbacks that the node does not cause on a thread of their own, under the same limits. */
     private void runLate(Runnable action) {
+        onTheirWay.incrementAndGet();
+        Runnable inTurn = () -> {
+            onTheirWay.decrementAndGet();
+            action.run();
+        };
         latecomers.execute(() -> {
             CallbackQueue known = queue;
             if (known == null || known.equals(CallbackQueue.current())) {
-                action.run();
+                inTurn.run();
             } else {
-                known.runBetween(action);
+                known.runBetween(inTurn);
             }
         });
     }
@@ -283,8 +304,9 @@ public final class LeadershipCallbacks implements LeadershipListener {
     }
 
     /** Looks up what callbacks need, so that none does on its thread, where others may be making beans. */
-    void prepare(OverdueCallbacks report) {
+    void prepare(OverdueCallbacks report, Preparations ofBeans) {
         overdue.set(report);
+        preparations.set(ofBeans);
         Objects.requireNonNull(leadership.get());
         Objects.requireNonNull(activities.get());
         scope.prepare();
@@ -316,6 +338,9 @@ public final class LeadershipCallbacks implements LeadershipListener {
                     || late.stream().anyMatch(waiting -> waiting.get(0).isOf(bean))) {
                 return;
             }
+            if (ofBean.stream().anyMatch(callback -> callback.kind() == CallbackKind.ELECTED)) {
+                preparations().add(name, bean, () -> suspended.get() || onTheirWay.get() > 0);
+            }
             if (!hasDispatched) {
                 callbacks.addAll(ofBean);
                 return;
@@ -331,6 +356,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
             callbacks.removeIf(callback -> callback.isOf(bean));
             late.removeIf(ofBean -> ofBean.get(0).isOf(bean));
         }
+        preparations().remove(name, bean);
         tasks.release(bean);
         named.values().forEach(each -> each.unregister(bean));
     }
@@ -408,7 +434,11 @@ public final class LeadershipCallbacks implements LeadershipListener {
                     if (callback.kind() == CallbackKind.TASK) {
                         tasks.start(callback, leadership.get(), (Tenure) fact);
                     } else if (isRegistered(callback) && !isSuperseded(callback, fact)) {
-                        call(callback, fact);
+                        if (callback.kind() == CallbackKind.ELECTED) {
+                            elect(callback, (Tenure) fact);
+                        } else {
+                            call(callback, fact);
+                        }
                     }
                 })));
     }
@@ -463,9 +493,26 @@ public final class LeadershipCallbacks implements LeadershipListener {
         return ordered;
     }
 
+    private void elect(Callback callback, Tenure begun) {
+        tasks.awaitCleanup(callback.receiver());
+        Preparations.runCallback(() -> call(callback, begun));
+        List<Callback> ofBean;
+        synchronized (monitor) {
+            ofBean = inOrder(callbacks.stream()
+                    .filter(other -> other.kind() == CallbackKind.ELECTED && other.isOf(callback.receiver())));
+        }
+        if (!ofBean.isEmpty() && ofBean.get(ofBean.size() - 1).method().equals(callback.method())) {
+            preparations().prepared(name, callback.receiver(), begun.fencingToken());
+        }
+    }
+
+    private Preparations preparations() {
+        return Objects.requireNonNull(preparations.get());
+    }
+
     private void call(Callback callback, Object fact) {
-        if (callback.kind() == CallbackKind.ELECTED) {
-            tasks.awaitCleanup(callback.receiver());
+        if (callback.kind() == CallbackKind.REVOKED) {
+            tasks.awaitUnits(callback.receiver());
         }
         if (fact instanceof Tenure notified) {
             electedBeans.called(callback, notified);

@@ -33,7 +33,7 @@ final class GuardedMethods {
     private static final GuardedMethods NONE = new GuardedMethods(Object.class);
 
     private final Class<?> type;
-    private final Map<Method, Guarded> methods = new LinkedHashMap<>();
+    private final Map<Method, LeaderOnlyMethod> methods = new LinkedHashMap<>();
 
     private final Map<Method, CandidateMethod> exclusive = new LinkedHashMap<>();
     private final Map<Method, CandidateMethod> runOnce = new LinkedHashMap<>();
@@ -43,26 +43,6 @@ final class GuardedMethods {
 
     private final List<StartupFault> faults = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
-
-    /** Spares the calls of most classes a method lookup. */
-    private boolean hasDeferredWork;
-
-    /**
-     * How a method is guarded.
-     *
-     * @param otherwise {@link Otherwise#AUTO} where it depends on the event that is the argument
-     * @param begunByNode whether the node itself begins calls of it
-     * @param scheduled whether it does so at certain times
-     * @param runner whether it does so once, when the application has started
-     * @param skippedForTimers see {@link #isSkippedForTimers}
-     */
-    private record Guarded(
-            Otherwise otherwise,
-            boolean begunByNode,
-            boolean scheduled,
-            boolean runner,
-            boolean skippedForTimers,
-            Execution execution) {}
 
     private GuardedMethods(Class<?> type) {
         this.type = type;
@@ -117,14 +97,15 @@ final class GuardedMethods {
         }
         Otherwise resolved = resolve(candidate, otherwise.get(), ofMethod.isPresent());
         Refusal.of(candidate, resolved).ifPresent(faults::add);
-        hasDeferredWork |= candidate.execution() != Execution.IMMEDIATE;
         methods.put(
                 candidate.method(),
-                new Guarded(
+                new LeaderOnlyMethod(
+                        name,
                         resolved,
                         candidate.isBegunByNode(),
                         candidate.isScheduled(),
                         candidate.isRunner(),
+                        candidate.isMvcHandler(),
                         otherwise.get() == Otherwise.AUTO && candidate.isOnlyScheduled(),
                         candidate.execution()));
     }
@@ -252,42 +233,8 @@ final class GuardedMethods {
     /** What happens elsewhere to a call of this method, null if it is not leader-only. */
     @Nullable
     Otherwise otherwise(Method method, @Nullable Object... arguments) {
-        Guarded guarded = find(method);
-        if (guarded == null || guarded.otherwise() != Otherwise.AUTO) {
-            return guarded == null ? null : guarded.otherwise();
-        }
-        boolean isOfEveryNode =
-                Stream.of(arguments).anyMatch(event -> event != null && Raised.isOfEveryNode(event.getClass()));
-        return isOfEveryNode ? Otherwise.SKIP : Otherwise.REJECT;
-    }
-
-    /** Whether the node itself begins calls of this method, so that nobody asks again when there is a leader. */
-    boolean isBegunByNode(Method method) {
-        Guarded guarded = find(method);
-        return guarded != null && guarded.begunByNode();
-    }
-
-    /** Whether calls of this method come by the clock, each like the one before. */
-    boolean isScheduled(Method method) {
-        Guarded guarded = find(method);
-        return guarded != null && guarded.scheduled();
-    }
-
-    /** Whether a skip was only derived from the timers of this method, so that no other caller expects it. */
-    boolean isSkippedForTimers(Method method) {
-        Guarded guarded = find(method);
-        return guarded != null && guarded.skippedForTimers();
-    }
-
-    /** Whether this method is called once, when the application has started. */
-    boolean isRunner(Method method) {
-        Guarded guarded = find(method);
-        return guarded != null && guarded.runner();
-    }
-
-    Execution execution(Method method) {
-        Guarded guarded = hasDeferredWork ? find(method) : null;
-        return guarded == null ? Execution.IMMEDIATE : guarded.execution();
+        LeaderOnlyMethod guarded = find(method);
+        return guarded == null ? null : guarded.otherwiseFor(arguments);
     }
 
     boolean returnsPublishers() {
@@ -295,7 +242,9 @@ final class GuardedMethods {
                 || exclusive().stream().anyMatch(method -> method.execution().isPublisher());
     }
 
-    private @Nullable Guarded find(Method method) {
+    /** Returns null if the method is not leader-only. */
+    @Nullable
+    LeaderOnlyMethod find(Method method) {
         return methods.isEmpty() ? null : methods.get(AopUtils.getMostSpecificMethod(method, type));
     }
 

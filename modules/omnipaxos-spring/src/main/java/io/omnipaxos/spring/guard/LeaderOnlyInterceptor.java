@@ -7,6 +7,7 @@ import io.omnipaxos.internal.guard.Suspensions;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
+import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.internal.timers.Timers;
@@ -31,15 +32,11 @@ import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.util.ClassUtils;
 
 /** Runs a leader-only method under an admission, or answers as the annotation says. */
 final class LeaderOnlyInterceptor implements MethodInterceptor {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderOnlyInterceptor.class);
 
     /** Whether an invocation, or a copy of it, has reached the method. */
     private static final String CALLED = LeaderOnlyInterceptor.class.getName() + ".called";
@@ -50,6 +47,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final Supplier<LeaderOnlyCalls> calls;
     private final Supplier<CallFencing> fencing;
     private final Supplier<Timers> timers;
+    private final Supplier<Preparations> preparations;
     private final SkipWarnings warnings = new SkipWarnings();
     private final UnrecordedTimers unrecordedTimers = new UnrecordedTimers();
 
@@ -62,13 +60,15 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             UnaryOperator<String> placeholders,
             Supplier<LeaderOnlyCalls> calls,
             Supplier<CallFencing> fencing,
-            Supplier<Timers> timers) {
+            Supplier<Timers> timers,
+            Supplier<Preparations> preparations) {
         this.rules = rules;
         this.leaderships = leaderships;
         this.placeholders = placeholders;
         this.calls = calls;
         this.fencing = fencing;
         this.timers = timers;
+        this.preparations = preparations;
     }
 
     @Override
@@ -88,7 +88,12 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                 : invocation.proceed();
     }
 
+    /** One invocation, with the rules of its method and the resolved name of its leadership. */
+    private record Call(MethodInvocation invocation, LeaderOnlyMethod method, String name) {}
+
     private @Nullable Object guard(MethodInvocation invocation, boolean retry) throws Throwable {
+        LeaderOnlyMethod method = Objects.requireNonNull(rules.of(invocation).find(invocation.getMethod()));
+        Call call = new Call(invocation, method, placeholders.apply(method.name()));
         // Once for a call, or once for each subscription to its result.
         Supplier<@Nullable AdmittedCall> admissions = () -> {
             if (!retry && invocation instanceof ProxyMethodInvocation ofProxy) {
@@ -98,21 +103,33 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             if (!retry && observer instanceof JobRun run) {
                 MethodEntry.reportTo(run.progress(), Guard.LEADER_ONLY, invocation);
             }
-            return AdmittedCall.of(observer, () -> admitOrRefuse(invocation, observer));
+            return AdmittedCall.of(observer, () -> admitOrRefuse(call, observer));
         };
-        Execution execution = rules.of(invocation).execution(invocation.getMethod());
-        if (execution != Execution.IMMEDIATE) {
-            if (rules.of(invocation).isScheduled(invocation.getMethod())) {
+        if (method.execution() != Execution.IMMEDIATE) {
+            if (method.scheduled()) {
                 TimerCalls.remember(invocation);
             }
             return new ReactiveCall(
                             (ProxyMethodInvocation) invocation,
-                            execution,
-                            () -> CompletableFuture.<@Nullable GuardedCall>completedFuture(admissions.get()))
+                            method.execution(),
+                            () -> whenPrepared(call, admissions.get()))
                     .result();
         }
-        AdmittedCall call = admissions.get();
-        return call == null ? skippedResult(invocation.getMethod()) : proceed(invocation, call);
+        AdmittedCall admitted = admissions.get();
+        return admitted == null ? skippedResult(invocation.getMethod()) : proceed(call, admitted);
+    }
+
+    private CompletableFuture<@Nullable GuardedCall> whenPrepared(Call call, @Nullable AdmittedCall admitted) {
+        PreparationWait wait = admitted == null ? null : preparationWait(call, admitted.admission());
+        return admitted == null || wait == null
+                ? CompletableFuture.<@Nullable GuardedCall>completedFuture(admitted)
+                : wait.admitLater(admitted);
+    }
+
+    private @Nullable PreparationWait preparationWait(Call call, Admission admission) {
+        Preparations.Bean bean =
+                preparations.get().find(call.name(), call.invocation().getThis());
+        return bean == null ? null : PreparationWait.of(bean, leaderships.get(call.name()), admission, call.method());
     }
 
     /** A proxy refuses null for a primitive result, although a timer ignores it. */
@@ -122,38 +139,57 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     /** Returns null if the call is skipped, and throws if it is rejected. */
-    private @Nullable Admission admitOrRefuse(MethodInvocation invocation, CallObserver observer) {
-        if (isMuted(invocation)) {
+    private @Nullable Admission admitOrRefuse(Call call, CallObserver observer) {
+        MethodInvocation invocation = call.invocation();
+        if (isMuted(call)) {
             return null;
         }
-        String name = placeholders.apply(rules.of(invocation).name(invocation.getMethod()));
-        Leadership current = leaderships.get(name);
+        Leadership current = leaderships.get(call.name());
         warnIfCalledByKey(invocation);
         int abortedWaits = ClusterWaits.aborted();
         Admission admission;
         try {
             admission = Objects.requireNonNull(
-                    admit(invocation, name, current),
+                    admit(call, current),
                     "the Leadership bean returned null instead of an admission, as a mock does; use"
                             + " @AutoConfigureTestLeadership of the test kit instead");
         } catch (NotLeaderException refused) {
             if (ClusterWaits.aborted() > abortedWaits) {
-                // Never skipped, because it might have run after the full wait.
-                calls.get().add(Outcome.REJECTED);
-                throw new NotLeaderException(describe(invocation) + " did not run: " + ClusterWaits.REASON, null);
+                throw abortedWait(invocation, ClusterWaits.REASON);
             }
             return refuse(
-                    invocation,
+                    call,
                     refused,
                     QuietChecks.isLeader(current) && current.findFencingToken().isPresent());
         }
         boolean stale = isWorkOfEarlierLeadership(current, admission);
+        PreparationWait wait =
+                stale || call.method().execution() != Execution.IMMEDIATE ? null : preparationWait(call, admission);
+        if (wait != null) {
+            String obstacle;
+            try {
+                obstacle = wait.await();
+            } catch (NotLeaderException refused) {
+                admission.close();
+                return refuse(call, refused, false);
+            }
+            if (obstacle != null) {
+                admission.close();
+                throw abortedWait(invocation, obstacle);
+            }
+        }
         if (stale || !observer.admit()) {
             admission.close();
-            return refuse(invocation, new NotLeaderException("the work belongs to an earlier leadership", null), stale);
+            return refuse(call, new NotLeaderException("the work belongs to an earlier leadership", null), stale);
         }
         calls.get().add(Outcome.RUN);
         return admission;
+    }
+
+    /** Such a call is never skipped, because it might have run after the full wait. */
+    private NotLeaderException abortedWait(MethodInvocation invocation, String reason) {
+        calls.get().add(Outcome.REJECTED);
+        return new NotLeaderException(describe(invocation) + " did not run: " + reason, null);
     }
 
     /** Also if the call is admitted, because a single node admits every call. */
@@ -176,11 +212,11 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     /** A run of a job calls the same task as a timer, but has an observer, as does all that the job calls. */
-    private boolean isMuted(MethodInvocation invocation) {
+    private boolean isMuted(Call call) {
         return CallObserver.CURRENT.get() == null
-                && rules.of(invocation).isScheduled(invocation.getMethod())
+                && call.method().scheduled()
                 && timers.get().areMuted()
-                && TimerCalls.includes(invocation);
+                && TimerCalls.includes(call.invocation());
     }
 
     /** Such work must not obtain the current token by calling another method. */
@@ -196,20 +232,18 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     /** Work that the node itself begins waits for its first leader: the next time may be tomorrow. */
-    private Admission admit(MethodInvocation invocation, String name, Leadership current) {
-        if (rules.of(invocation).execution(invocation.getMethod()) == Execution.IMMEDIATE) {
+    private Admission admit(Call call, Leadership current) {
+        if (call.method().execution() == Execution.IMMEDIATE) {
             // A call from running work is part of that work, which continues after a suspension.
             current.findFencingToken().ifPresent(token -> Suspensions.await(() -> current.leaseState(token)));
         }
         try {
             // A timer or a listener is called again after a refusal, but another caller's loop may end on it.
-            return rules.of(invocation).isBegunByNode(invocation.getMethod())
-                    ? QuietChecks.get(current::admit)
-                    : current.admit();
+            return call.method().begunByNode() ? QuietChecks.get(current::admit) : current.admit();
         } catch (NotLeaderException refused) {
             if (leaderships.cluster().get() instanceof BeanLeadership ofNode
-                    && rules.of(invocation).isBegunByNode(invocation.getMethod())
-                    && awaitFirstLeader(invocation, () -> ofNode.awaitFirstHolder(name, current))
+                    && call.method().begunByNode()
+                    && awaitFirstLeader(call, () -> ofNode.awaitFirstHolder(call.name(), current))
                     && QuietChecks.isLeader(current)) {
                 return current.admit();
             }
@@ -218,12 +252,12 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     /** Returns false at once where a timed call waits already: on virtual threads a fast schedule would run all of them at once. */
-    private boolean awaitFirstLeader(MethodInvocation invocation, Runnable wait) {
-        if (!rules.of(invocation).isScheduled(invocation.getMethod())) {
+    private boolean awaitFirstLeader(Call call, Runnable wait) {
+        if (!call.method().scheduled()) {
             wait.run();
             return true;
         }
-        Timed timed = new Timed(invocation.getThis(), invocation.getMethod());
+        Timed timed = new Timed(call.invocation().getThis(), call.invocation().getMethod());
         if (!waiting.add(timed)) {
             return false;
         }
@@ -250,38 +284,27 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     /** @param stale whether this node leads, but the caller has an earlier token */
-    private @Nullable Admission refuse(MethodInvocation invocation, NotLeaderException refused, boolean stale) {
+    private @Nullable Admission refuse(Call call, NotLeaderException refused, boolean stale) {
+        MethodInvocation invocation = call.invocation();
         String method = describe(invocation);
-        GuardedMethods guarded = rules.of(invocation);
         // The leader has the same timer, so its call is skipped whatever other callers get.
-        boolean byTimer = guarded.isScheduled(invocation.getMethod()) && TimerCalls.includes(invocation);
+        boolean byTimer = call.method().scheduled() && TimerCalls.includes(invocation);
         if (!byTimer) {
             unrecordedTimers.refused(method);
         }
-        if (byTimer || guarded.otherwise(invocation.getMethod(), invocation.getArguments()) == Otherwise.SKIP) {
+        if (byTimer || call.method().otherwiseFor(invocation.getArguments()) == Otherwise.SKIP) {
             calls.get().add(Outcome.SKIPPED);
+            String reason = String.valueOf(refused.getMessage());
             if (stale && !byTimer) {
                 warnings.earlierLeadership(method);
-            } else if (!byTimer && guarded.isSkippedForTimers(invocation.getMethod())) {
-                warnings.directCall(method, String.valueOf(refused.getMessage()));
+            } else if (!byTimer && call.method().skippedForTimers()) {
+                warnings.directCall(method, reason);
             }
-            if (QuartzStore.isShared(invocation.getArguments())) {
-                LOGGER.warn(
-                        "Skipped {}, and no other node runs it: {}. The Quartz job store is clustered, so each run"
-                                + " is already assigned to one node: remove @LeaderOnly from the job",
-                        method,
-                        refused.getMessage());
-                return null;
-            }
-            if (guarded.isRunner(invocation.getMethod())) {
-                LOGGER.info(
-                        "Skipped {}: {}. In a rolling update, no node runs a leader-only runner: use @RunOnce for work"
-                                + " that one node must do",
-                        method,
-                        refused.getMessage());
-            } else {
-                LOGGER.debug("Skipped {}: {}", method, refused.getMessage());
-            }
+            warnings.skipped(
+                    method,
+                    reason,
+                    QuartzStore.isShared(invocation.getArguments()),
+                    call.method().runner());
             return null;
         }
         calls.get().add(Outcome.REJECTED);
@@ -292,15 +315,16 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         throw rejected;
     }
 
-    private @Nullable Object proceed(MethodInvocation invocation, AdmittedCall call) throws Throwable {
-        return call.proceed(() -> {
-            String name = placeholders.apply(rules.of(invocation).name(invocation.getMethod()));
-            long token = call.admission().fencingToken();
-            if (CallObserver.CURRENT.get() == null && rules.of(invocation).isScheduled(invocation.getMethod())) {
+    private @Nullable Object proceed(Call call, AdmittedCall admitted) throws Throwable {
+        return admitted.proceed(() -> {
+            long token = admitted.admission().fencingToken();
+            if (CallObserver.CURRENT.get() == null && call.method().scheduled()) {
                 // Without a run record, the next leader's timer would repeat the work.
                 AdmittedWork.currentDependsOnToken();
             }
-            return fencing.get().proceedAsLeader(invocation, name, leaderships.get(name), token, call.run());
+            return fencing.get()
+                    .proceedAsLeader(
+                            call.invocation(), call.name(), leaderships.get(call.name()), token, admitted.run());
         });
     }
 }

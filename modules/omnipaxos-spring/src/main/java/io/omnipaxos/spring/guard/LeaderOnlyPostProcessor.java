@@ -3,6 +3,7 @@ package io.omnipaxos.spring.guard;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
+import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Leadership;
@@ -64,6 +65,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
     private final transient Advisor inTransaction;
     private transient volatile Supplier<CallFencing> fencing = () -> CallFencing.UNAVAILABLE;
     private transient volatile Supplier<Timers> timers = LeaderOnlyPostProcessor::ordinaryTimers;
+    private transient volatile Supplier<Preparations> preparations = SingletonSupplier.of(new Preparations());
     private final transient Advisor lockCheck;
     private transient volatile Supplier<ExclusiveObserver> observer = () -> ExclusiveObserver.NONE;
     private transient volatile Supplier<FencedLocks> locks = LeaderOnlyPostProcessor::noLocks;
@@ -88,7 +90,8 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
                 name -> placeholders.apply(name),
                 calls,
                 () -> fencing.get(),
-                () -> timers.get());
+                () -> timers.get(),
+                () -> preparations.get());
         this.advisor = new DefaultPointcutAdvisor(new GuardPointcut(rules, Guard.LEADER_ONLY), guard);
         this.ofFurtherCalls =
                 new DefaultPointcutAdvisor(new GuardPointcut(rules, Guard.LEADER_ONLY), guard.ofFurtherCalls());
@@ -128,6 +131,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
                 () -> beanFactory.getBeanProvider(FencedLocks.class).getIfAvailable(LeaderOnlyPostProcessor::noLocks));
         timers = SingletonSupplier.of(
                 () -> beanFactory.getBeanProvider(Timers.class).getIfUnique(LeaderOnlyPostProcessor::ordinaryTimers));
+        preparations = SingletonSupplier.of(() -> Preparations.of(beanFactory));
         fencing = SingletonSupplier.of(() -> CallFencing.of(beanFactory));
         observer = SingletonSupplier.of(() ->
                 beanFactory.getBeanProvider(ExclusiveObserver.class).getIfAvailable(() -> ExclusiveObserver.NONE));
@@ -163,6 +167,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
         Objects.requireNonNull(calls.get());
         Objects.requireNonNull(fencing.get());
         Objects.requireNonNull(timers.get());
+        Objects.requireNonNull(preparations.get());
         if (!exclusiveMethods.isEmpty()) {
             Objects.requireNonNull(locks.get());
             Objects.requireNonNull(observer.get());

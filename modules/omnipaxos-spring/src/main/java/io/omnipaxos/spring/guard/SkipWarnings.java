@@ -16,6 +16,25 @@ final class SkipWarnings {
 
     private final Map<List<String>, Long> lastWarnings = new ConcurrentHashMap<>();
 
+    /** Logs each skipped call, at a level that depends on whether another node runs it. */
+    void skipped(String method, String reason, boolean clusteredQuartz, boolean runner) {
+        if (clusteredQuartz) {
+            LOGGER.warn(
+                    "Skipped {}, and no other node runs it: {}. The Quartz job store is clustered, so each run"
+                            + " is already assigned to one node: remove @LeaderOnly from the job",
+                    method,
+                    reason);
+        } else if (runner) {
+            LOGGER.info(
+                    "Skipped {}: {}. In a rolling update, no node runs a leader-only runner: use @RunOnce for work"
+                            + " that one node must do",
+                    method,
+                    reason);
+        } else {
+            LOGGER.debug("Skipped {}: {}", method, reason);
+        }
+    }
+
     void directCall(String method, String reason) {
         if (isDue("direct", method)) {
             LOGGER.warn(

@@ -5,6 +5,7 @@ import io.omnipaxos.backup.Backup;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.internal.node.ManagedNode;
 import io.omnipaxos.internal.node.NodeLifespan;
+import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.AppendException;
@@ -347,7 +348,14 @@ public final class RestartableNode implements ReplicatedLog, ServiceLog, AutoClo
     synchronized void stand() {
         standing = true;
         firstLeader.standing();
-        Optional.ofNullable(present).ifPresent(OmniPaxosNode::stand);
+        OmniPaxosNode node = present;
+        if (node != null) {
+            lifespan()
+                    .ifPresent(managing -> ClusterLeadership.of(node.leadership())
+                            .eligibility()
+                            .watchApplication(managing.application()));
+            node.stand();
+        }
     }
 
     /** Suspends or resumes the candidacy. Has no effect before {@link #stand} or once shutdown has begun. */

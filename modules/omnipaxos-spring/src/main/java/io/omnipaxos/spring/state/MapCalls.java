@@ -2,6 +2,7 @@ package io.omnipaxos.spring.state;
 
 import io.omnipaxos.admission.Nesting;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
+import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
@@ -131,6 +132,7 @@ final class MapCalls {
         if (ClusterWaits.isRefused()) {
             throw failed(map, Outcome.OVERLOADED, ClusterWaits.REASON, new ClusterWaits.RefusedException());
         }
+        WorkUnits.beginLogCall(call);
         try {
             return ClusterWaits.get(call.get(), TimeUnit.NANOSECONDS.convert(timeout));
         } catch (ClusterWaits.RefusedException refused) {
@@ -145,6 +147,8 @@ final class MapCalls {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw failed(map, Outcome.UNKNOWN, "interrupted while waiting for the response", interrupted);
+        } finally {
+            WorkUnits.end(call);
         }
     }
 

@@ -97,7 +97,7 @@ class LeaderTaskTests {
 
         leadership.lead(6);
         start(6, release::join);
-        fire(2);
+        fire(30);
         assertThat(task.status().problem()).isNull();
         fire(1);
 
@@ -121,8 +121,7 @@ class LeaderTaskTests {
         task.settled().join();
         task.stop();
         swallowed.await();
-
-        fire(3);
+        fire(31);
 
         await().until(() -> task.status().state() == State.STANDBY);
         assertThat(task.status().totalFailures()).isZero();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
+import io.omnipaxos.internal.directory.NodeProfile;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.message.LearningMessage.Fetch;
 import io.omnipaxos.message.LearningMessage.Handshake;
@@ -60,6 +61,7 @@ final class JacksonCodec {
                 .addMixIn(LogEntry.class, Named.class)
                 .addMixIn(Handshake.class, OptionalIdentity.class)
                 .addMixIn(LeaderHeartbeat.class, OptionalDraining.class)
+                .addMixIn(NodeProfile.class, OptionalLastChoice.class)
                 .addMixIn(Fetch.class, WithoutStorage.class);
         for (Class<?> primitive : List.of(long.class, int.class, boolean.class)) {
             builder.withConfigOverride(
@@ -90,6 +92,11 @@ final class JacksonCodec {
     interface OptionalDraining {
         @JsonInclude(JsonInclude.Include.NON_DEFAULT)
         boolean draining();
+    }
+
+    interface OptionalLastChoice {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        boolean lastChoice();
     }
 
     interface WithoutStorage {

@@ -114,7 +114,12 @@ final class RecordedMessages {
     private static Map<String, Message> ofSixthRelease() {
         Map<String, Message> all = ofFourthRelease();
         NodeProfile profile = new NodeProfile(
-                "größe-1", "2.7.1", -5, 1L << 40, new MembershipReport(BARE, true, List.of(2L, 40L), FULL, 69_998));
+                "größe-1",
+                "2.7.1",
+                -5,
+                1L << 40,
+                false,
+                new MembershipReport(BARE, true, List.of(2L, 40L), FULL, 69_998));
         all.put("announcement, with a membership", new Announcement("0.4.0", 3, 3, false, 7, 0, profile));
         return all;
     }

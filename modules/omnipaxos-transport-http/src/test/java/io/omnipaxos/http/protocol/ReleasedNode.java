@@ -94,7 +94,7 @@ final class ReleasedNode implements AutoCloseable {
         List<Path> paths = new ArrayList<>(jarsIn(Repository.release(version)));
 
         Repository.classPath()
-.filter(entry -> entry.toString().endsWith(".jar"))
+                .filter(entry -> entry.toString().endsWith(".jar"))
                 .filter(jar -> !jar.getFileName().toString().startsWith("omnipaxos-"))
                 .forEach(paths::add);
         return paths.stream().map(ReleasedNode::url).toArray(URL[]::new);

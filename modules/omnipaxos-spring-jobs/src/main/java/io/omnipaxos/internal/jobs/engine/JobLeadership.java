@@ -76,6 +76,8 @@ final class JobLeadership {
         } else if (retiredToken != 0 && hasEnded(retiredToken)) {
             retiredToken = 0;
         }
+        // As in a drain, the times that pass are deferred.
+        admitting = admitting && !view.isHeldBack(token);
         if (admitting && (token != admittedWith || paused)) {
             admittingSince = now;
         }

@@ -61,6 +61,9 @@ public interface View {
     @Nullable
     Grant grant();
 
+    /** Whether this job must start no run although the token admits work: its bean is preparing, or a handover waits for its runs. */
+    boolean isHeldBack(long token);
+
     LeaseState leaseState(long token);
 
     Duration drainTimeout();

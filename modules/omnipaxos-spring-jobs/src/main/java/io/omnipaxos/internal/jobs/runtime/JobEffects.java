@@ -181,6 +181,12 @@ final class JobEffects {
         return work;
     }
 
+    /** As {@link #work}, but admits nothing. */
+    @Nullable
+    AdmittedWork latestWork() {
+        return work;
+    }
+
     // Runs
 
     private void admit(RunRef ref) {
@@ -222,6 +228,7 @@ final class JobEffects {
         if (admitted == null) {
             return;
         }
+        admitted.setJob(job);
         boolean usuallyShort = !ref.isRecorded()
                 || job.record().runs().stream()
                         .filter(run -> ref.claim().startedAt() - run.claim().startedAt() < RECENTLY.toMillis())

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.View;
+import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord.Claim;
@@ -22,6 +23,11 @@ public interface JobScope {
 
     /** Makes this node a preferred one for the job's name. */
     default void preferName() {}
+
+    /** Returns whether the elected callbacks of the job's bean have yet to return. */
+    default boolean isPreparing(TokenRenewal leadership, long token) {
+        return false;
+    }
 
     /** Adds to the counts of the keyed job. */
     default void count(ScheduledJobs.Event event, long count) {}

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.directory.NodeInfo;
 import io.omnipaxos.internal.jobs.engine.View;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.token.WorkMonitor;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaseState;
@@ -94,6 +95,14 @@ final class JobView implements View {
                     ? null
                     : new Grant(admission.fencingToken(), self.pid());
         }
+    }
+
+    @Override
+    public boolean isHeldBack(long token) {
+        AdmittedWork work = effects.latestWork();
+        return work != null
+                && work.renewal() instanceof WorkMonitor monitor
+                && (monitor.holdsBack(job) || job.scope().isPreparing(monitor, token));
     }
 
     @Override
