@@ -65,7 +65,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} does not vote'
-          description: It lost its disk, stopped itself, was removed, or is not a member yet. The cluster survives fewer failures than it should; withoutVote in the endpoint says why.
+          description: It lost its disk, stopped itself, was removed, or is not a member yet. Three nodes tolerate no failure meanwhile; withoutVote in the endpoint says why. A readmission waits up to twelve hours for the leader's running work, unless you use the action reconfigure.
 
       # Spring Boot provides the start time metric. An update counts once.
       - alert: OmniPaxosRestarts
