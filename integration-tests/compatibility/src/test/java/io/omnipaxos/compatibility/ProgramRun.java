@@ -47,7 +47,7 @@ final class ProgramRun {
         return new ProgramRun(library, "mariadb", new MariaDbServer("--max-connections=400"), false);
     }
 
-    /** Runs the programs that start processes with the default timings, which the load of the other programs would disturb. */
+    /** Runs the programs that start processes with the default timings, which the load of the other programs would disturb, and the slow ones. */
     static ProgramRun withProcesses(Library library) {
         return new ProgramRun(library, "processes", new PostgresServer("fsync=off"), true);
     }
@@ -60,7 +60,7 @@ final class ProgramRun {
         List<String> names = programs.stream()
                 .flatMap(compiled -> compiled.classNames().stream())
                 .filter(name -> name.contains(System.getProperty("programs", "")))
-                .filter(name -> name.endsWith("ProcessProgram") == withProcesses)
+                .filter(name -> (name.endsWith("ProcessProgram") || name.contains(".Slow")) == withProcesses)
                 .toList();
         if (names.isEmpty()) {
             return Stream.empty();
