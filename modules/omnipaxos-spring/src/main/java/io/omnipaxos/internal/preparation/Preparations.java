@@ -55,7 +55,11 @@ public final class Preparations {
             this.callbacksAreOnTheirWay = callbacksAreOnTheirWay;
         }
 
-        /** @param running whether the work began earlier, and so continues after a suspension and during a drain */
+        /**
+         * Returns whether the callbacks have returned for a token.
+         *
+         * @param running whether the work began earlier, and so continues after a suspension and during a drain
+         */
         public boolean isPrepared(long token, boolean running) {
             Prepared last = prepared;
             return last != null
