@@ -9,6 +9,7 @@ import io.omnipaxos.internal.jdbc.Aborts;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.prose.Sentences;
+import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.spring.StartupFault;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -31,7 +32,6 @@ import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -349,8 +349,7 @@ final class FencedDatabase {
 
     /** An open entity manager keeps its connection between transactions, and so does a suspended transaction. */
     private static boolean mayHoldConnection() {
-        return !ManagerListener.open().isEmpty()
-                || !TransactionSynchronizationManager.getResourceMap().isEmpty();
+        return !ManagerListener.open().isEmpty() || CurrentTransaction.hasResources();
     }
 
     <T> T execute(FencingSettings settings, @Nullable Connection busy, Statements<T> statements) throws SQLException {

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.preparation;
 
+import io.omnipaxos.internal.reflection.Proxies;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.Term;
 import io.omnipaxos.internal.token.CallbackProgress;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 
@@ -28,8 +28,7 @@ public final class Preparations {
     private record Key(String leadership, Object bean) {
 
         static Key of(String leadership, Object bean) {
-            Object target = AopProxyUtils.getSingletonTarget(bean);
-            return target == null ? new Key(leadership, bean) : of(leadership, target);
+            return new Key(leadership, Proxies.targetOf(bean));
         }
 
         @Override

@@ -8,12 +8,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 
@@ -22,10 +20,10 @@ public final class LeaderTasks implements ComponentProblem.Source, DisposableBea
 
     private final KeepAlive keepAlive = new KeepAlive();
 
-    private final List<LeaderTask> declared = new CopyOnWriteArrayList<>();
+    private final Map<String, LeaderTask> tasks = new ConcurrentSkipListMap<>();
 
     // guarded by this
-    private final Map<String, LeaderTask> tasks = new TreeMap<>();
+
     private final Set<LeaderTask> released = new HashSet<>();
     private final List<Consumer<LeaderTask>> observers = new ArrayList<>();
 
@@ -43,7 +41,7 @@ public final class LeaderTasks implements ComponentProblem.Source, DisposableBea
             if (existing == null) {
                 LeaderTask task = new LeaderTask(unique, name, LeaderTasks::later);
                 tasks.put(unique, task);
-                declared.add(task);
+
                 observers.forEach(observer -> observer.accept(task));
                 return task;
             }
@@ -73,16 +71,21 @@ public final class LeaderTasks implements ComponentProblem.Source, DisposableBea
         tasks.values().forEach(observer);
     }
 
-    public synchronized List<LeaderTask> all() {
+    public List<LeaderTask> all() {
         return List.copyOf(tasks.values());
     }
 
     /** Returns the names of the leaderships whose task could not start, because it has not stopped. Does not block. */
     public Set<String> stuckLeaderships() {
-        return declared.stream()
-                .filter(LeaderTask::isLate)
-                .map(LeaderTask::name)
-                .collect(Collectors.toSet());
+        // Idle nodes ask with every tick, so the usual result allocates no set.
+        Set<String> names = Set.of();
+        for (LeaderTask task : tasks.values()) {
+            if (task.isLate()) {
+                names = new HashSet<>(names);
+                names.add(task.name());
+            }
+        }
+        return names;
     }
 
     public List<TaskStatus> status() {

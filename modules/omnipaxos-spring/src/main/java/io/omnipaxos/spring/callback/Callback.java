@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.reflection.Proxies;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.Ordered;
@@ -35,7 +35,7 @@ record Callback(CallbackKind kind, String beanName, Object receiver, Method meth
                 && (!isPackagePrivate || isInPackageOf(method, bean));
         return isOverridable && exposed.getDeclaringClass().isInstance(bean)
                 ? new Callback(kind, beanName, bean, accessible(exposed), order, kind.nameOn(method))
-                : new Callback(kind, beanName, targetOf(bean), accessible(method), order, kind.nameOn(method));
+                : new Callback(kind, beanName, Proxies.targetOf(bean), accessible(method), order, kind.nameOn(method));
     }
 
     /** A proxy is in the package of the class that it extends. */
@@ -52,17 +52,12 @@ record Callback(CallbackKind kind, String beanName, Object receiver, Method meth
 
     /** Whether it is one of this bean, which may be the one behind the proxy. */
     boolean isOf(Object bean) {
-        return targetOf(receiver) == targetOf(bean);
+        return Proxies.targetOf(receiver) == Proxies.targetOf(bean);
     }
 
     /** The bean behind any proxies. */
     Object target() {
-        return targetOf(receiver);
-    }
-
-    private static Object targetOf(Object bean) {
-        Object target = AopProxyUtils.getSingletonTarget(bean);
-        return target == null ? bean : targetOf(target);
+        return Proxies.targetOf(receiver);
     }
 
     /** Calls it with those of the facts that it takes. */

@@ -38,9 +38,6 @@ final class GuardedMethods {
     private final Map<Method, CandidateMethod> exclusive = new LinkedHashMap<>();
     private final Map<Method, CandidateMethod> runOnce = new LinkedHashMap<>();
 
-    /** The unresolved {@code name} attributes of the methods that have one. */
-    private final Map<Method, String> names = new LinkedHashMap<>();
-
     private final List<StartupFault> faults = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
@@ -89,7 +86,7 @@ final class GuardedMethods {
             }
             return;
         }
-        String name = addName(candidate, isOfType);
+        String name = nameOf(candidate, isOfType);
         if (name.isEmpty() && candidate.listensOnlyTo(LeaderRevokedEvent.class)) {
             warnings.add(candidate.description()
                     + " never runs: it is notified of the end of leadership, when this node no longer leads."
@@ -140,12 +137,10 @@ final class GuardedMethods {
         return isRouted(otherwise) && isHelper ? Otherwise.REJECT : otherwise;
     }
 
-    private String addName(CandidateMethod candidate, boolean isOfType) {
+    private String nameOf(CandidateMethod candidate, boolean isOfType) {
         String ofType = declaredName(MergedAnnotations.from(type, SearchStrategy.TYPE_HIERARCHY));
         String name = isOfType ? ofType : declaredName(candidate.annotations());
-        if (!name.isEmpty()) {
-            names.put(candidate.method(), name);
-        } else if (!ofType.isEmpty()) {
+        if (name.isEmpty() && !ofType.isEmpty()) {
             faults.add(Refusal.droppedName(candidate, ofType));
         }
         return name;
@@ -157,14 +152,19 @@ final class GuardedMethods {
 
     /** Returns the unresolved {@code name} attribute that applies to a method, or an empty string. */
     String name(Method method) {
-        return names.isEmpty() ? "" : names.getOrDefault(AopUtils.getMostSpecificMethod(method, type), "");
+        LeaderOnlyMethod guarded = find(method);
+        return guarded == null ? "" : guarded.name();
     }
 
     /** Declares the names of the methods, and returns what is wrong with them. */
     List<StartupFault> declare(LeadershipNames resolver) {
         List<StartupFault> invalid = new ArrayList<>();
-        names.forEach((method, name) -> invalid.addAll(
-                resolver.declare(name, "@LeaderOnly method " + new CandidateMethod(type, method).description())));
+        methods.forEach((method, guarded) -> {
+            if (!guarded.name().isEmpty()) {
+                invalid.addAll(resolver.declare(
+                        guarded.name(), "@LeaderOnly method " + new CandidateMethod(type, method).description()));
+            }
+        });
         return invalid;
     }
 
