@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The admissions of a thread's leader-only work, one for each leadership, as an immutable value that other threads can
@@ -48,9 +50,13 @@ public final class WorkContext {
     /** The period in which this context was captured. The context of a thread has none. */
     private final @Nullable Confinement confinement;
 
-    /** @param scoped the context of the thread's open scopes, which differs from the current one after {@link #override} */
-    private record State(WorkContext current, WorkContext scoped) {
-        static final State NONE = new State(EMPTY, EMPTY);
+    /**
+     * @param scoped the context of the thread's open scopes, which differs from the current one after {@link #override}
+     * @param open the scopes since the context was last replaced, the outermost first
+     */
+    private record State(WorkContext current, WorkContext scoped, List<OpenScope> open) {
+
+        static final State NONE = new State(EMPTY, EMPTY, List.of());
     }
 
     private WorkContext(Map<Key<?>, Object> values) {
@@ -104,15 +110,16 @@ public final class WorkContext {
     public Admission.Scope bind() {
         State before = state();
         WorkContext bound = forThisThread();
-        set(new State(bound, bound));
-        if (confinement == null || confinement.isHere()) {
-            return () -> set(before);
-        }
-        Runnable endTask = confinement.beginTask();
-        return () -> {
-            endTask.run();
-            set(before);
+        Runnable endTask = confinement == null || confinement.isHere() ? () -> {} : confinement.beginTask();
+        OpenScope scope = new OpenScope() {
+            @Override
+            void undo(State state) {
+                endTask.run();
+                set(before);
+            }
         };
+        set(new State(bound, bound, List.of(scope)));
+        return scope;
     }
 
     private WorkContext forThisThread() {
@@ -153,17 +160,28 @@ public final class WorkContext {
      *     values cannot remove the token of a method that is still running
      */
     public static void override(@Nullable WorkContext context) {
-        WorkContext scoped = state().scoped();
-        set(new State(context == null ? scoped : context.forThisThread(), scoped));
+        State state = state();
+        set(new State(context == null ? state.scoped() : context.forThisThread(), state.scoped(), state.open()));
     }
 
     private static State state() {
         State state = STATE.get();
-        return state == null ? State.NONE : state;
+        if (state == null) {
+            return State.NONE;
+        }
+        for (OpenScope scope : state.open()) {
+            if (scope.closed) {
+                scope.undo(state);
+                return state();
+            }
+        }
+        return state;
     }
 
     private static void set(State state) {
-        if (state.current().isEmpty() && state.scoped().isEmpty()) {
+        if (state.current().isEmpty()
+                && state.scoped().isEmpty()
+                && state.open().isEmpty()) {
             STATE.remove();
         } else {
             STATE.set(state);
@@ -197,17 +215,77 @@ public final class WorkContext {
 
         /** Sets the value until the calling thread closes the scope. Scopes of different keys can close in any order. */
         public Admission.Scope bind(T value) {
-            State before = state();
-            put(value, value);
-            return () -> put(
-                    before.current().values.get(this), before.scoped().values.get(this));
+            State state = state();
+            KeyScope scope = new KeyScope(this, state);
+            List<OpenScope> open = new ArrayList<>(state.open());
+            open.add(scope);
+            put(state, value, value, open);
+            return scope;
         }
 
-        private void put(@Nullable Object currentValue, @Nullable Object scopedValue) {
-            State state = state();
+        private void put(
+                State state, @Nullable Object currentValue, @Nullable Object scopedValue, List<OpenScope> open) {
             WorkContext current = state.current().with(this, currentValue);
             boolean same = state.current() == state.scoped() && currentValue == scopedValue;
-            set(new State(current, same ? current : state.scoped().with(this, scopedValue)));
+            set(new State(current, same ? current : state.scoped().with(this, scopedValue), open));
+        }
+    }
+
+    /** A coroutine can resume on another thread within a scope. If it closes the scope there, the first thread undoes it at its next access. */
+    private abstract static class OpenScope implements Admission.Scope {
+
+        private static final AtomicBoolean WARNED = new AtomicBoolean();
+
+        private final Thread thread = Thread.currentThread();
+        private volatile boolean closed;
+
+        /** Called by the scope's own thread. Removes it from the open scopes. */
+        abstract void undo(State state);
+
+        @Override
+        public final void close() {
+            if (thread.equals(Thread.currentThread())) {
+                undo(state());
+            } else if (WARNED.compareAndSet(false, true)) {
+                LoggerFactory.getLogger(WorkContext.class)
+                        .warn(
+                                "A scope of bind() was opened on the thread {} and closed on another. Its token has applied to that thread's other work"
+                                        + " meanwhile, and not to the code that changed threads. In a coroutine, use @Exclusive or @LeaderOnly, or"
+                                        + " withContext(lock.bind().use { WorkContextElement() }) { ... }",
+                                thread.getName(),
+                                new IllegalStateException("The scope was closed here"));
+            }
+            closed = true;
+        }
+    }
+
+    private static final class KeyScope extends OpenScope {
+
+        private final Key<?> key;
+        private @Nullable Object currentBefore;
+        private @Nullable Object scopedBefore;
+
+        KeyScope(Key<?> key, State before) {
+            this.key = key;
+            this.currentBefore = before.current().values.get(key);
+            this.scopedBefore = before.scoped().values.get(key);
+        }
+
+        @Override
+        void undo(State state) {
+            List<OpenScope> open = new ArrayList<>(state.open());
+            int index = open.indexOf(this);
+            open.remove(this);
+            for (int later = index; index >= 0 && later < open.size(); later++) {
+                // A later scope of the same key must not bring this one's value back.
+                if (open.get(later) instanceof KeyScope next && next.key.equals(key)) {
+                    next.currentBefore = currentBefore;
+                    next.scopedBefore = scopedBefore;
+                    set(new State(state.current(), state.scoped(), open));
+                    return;
+                }
+            }
+            key.put(state, currentBefore, scopedBefore, open);
         }
     }
 }

@@ -66,6 +66,8 @@ public interface FencedLock extends AutoCloseable {
      * Binds the lock to the calling thread, until that thread closes the scope. Writes to replicated maps and other appends
      * within the scope are rejected with {@code STALE_TOKEN} once the lock has been released or lost. Enclosing leaderships and
      * locks fence those writes too. Other threads inherit the binding with the {@link io.omnipaxos.leadership.WorkContext}.
+     *
+     * <p>A coroutine must not suspend within the scope. It uses {@code withContext(lock.bind().use { WorkContextElement() })} instead.
      */
     Admission.Scope bind();
 
