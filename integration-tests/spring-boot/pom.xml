@@ -87,6 +87,11 @@
             <artifactId>kotlinx-coroutines-core-jvm</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>org.jetbrains.kotlinx</groupId>
+            <artifactId>kotlinx-coroutines-reactor</artifactId>
+            <scope>test</scope>
+        </dependency>
 
         <!-- The libraries of the adapters. The nodes of ClusterIT run without them. -->
         <dependency>

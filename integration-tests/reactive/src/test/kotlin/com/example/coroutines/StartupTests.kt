@@ -3,8 +3,6 @@ package com.example.coroutines
 import io.omnipaxos.spring.LeaderOnly
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration
 import kotlinx.coroutines.Dispatchers
-import kotlinx.coroutines.flow.Flow
-import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
@@ -32,13 +30,6 @@ class StartupTests {
         assertThat(callers.map { it.groupValues[1] }.toList()).containsExactlyInAnyOrder(
             "direct", "withDefault", "inRunBlocking", "inNestedCoroutine", "inLambda", "onDispatcher", "afterSuspension",
         )
-    }
-
-    @Test
-    fun `a flow fails startup`() {
-        runner.withUserConfiguration(Flowing::class.java).run {
-            assertThat(it.startupFailure).hasStackTraceContaining("returns Flow")
-        }
     }
 
     @Component
@@ -75,11 +66,5 @@ class StartupTests {
         fun throughTheProxy() = runBlocking { proxy?.pay() }
 
         fun ofAnotherObject(other: Payments) = runBlocking { other.pay() }
-    }
-
-    @Component
-    class Flowing {
-        @LeaderOnly
-        suspend fun numbers(): Flow<Int> = flowOf(1)
     }
 }

@@ -29,7 +29,12 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>If the method returns or throws while this node leads, it is restarted after a delay that doubles from half a second to ten
  * seconds. A task that keeps failing or ignores its interrupt is reported in the health details, the meters and the endpoint.
  *
- * <p>The method must return {@code void} and belong to a singleton. It may take a {@link io.omnipaxos.leadership.Leadership} and a
+ * <p>The method may be a suspending function, or return a {@code Flow}, a {@code Flux} or a {@code Mono}. Such a task is cancelled
+ * instead of interrupted, and a handover waits up to three seconds for its open transaction or leader-only call. A coroutine runs on
+ * {@code Dispatchers.IO}, and counts as running until it has completed. A {@code Flux} or a {@code Mono} counts as stopped as soon as it
+ * is cancelled.
+ *
+ * <p>Any other method must return {@code void}. It must belong to a singleton, and may take a {@link io.omnipaxos.leadership.Leadership} and a
  * {@link io.omnipaxos.leadership.Tenure}, in any order. It cannot be transactional: give each unit of work its own transaction.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -44,6 +49,9 @@ public @interface WhileLeader {
      */
     String name() default "";
 
-    /** Whether each transaction that the task begins is fenced, as with {@link LeaderOnly#fenced()}. */
+    /**
+     * Whether each JDBC or JPA transaction that the task begins is fenced, as with {@link LeaderOnly#fenced()}. Reactive transactions
+     * cannot be fenced, so startup fails for a suspending or reactive task if the application has a {@code ReactiveTransactionManager}.
+     */
     boolean fenced() default false;
 }

@@ -40,6 +40,9 @@ public final class WorkUnits {
     /** The interrupt that was sent between two units. A unit that begins as it arrives takes it back. */
     private @Nullable Interrupter sent;
 
+    /** Stops a task whose work runs on other threads, without blocking. Null for a blocking task. */
+    private @Nullable Runnable cancellation;
+
     private long beganNanos;
     private boolean hasFinishedUnit;
     private @Nullable Long cleanupBeganNanos;
@@ -79,6 +82,29 @@ public final class WorkUnits {
         if (last != null) {
             last.end();
         }
+    }
+
+    /**
+     * Declares that the calling thread's task continues on other threads, while this one waits for it.
+     *
+     * @param cancellation replaces the interrupt at the end of a unit, which would reach the task only after it has begun the next one
+     * @return null unless the thread runs a task
+     */
+    public static @Nullable WorkUnits delegate(Runnable cancellation) {
+        WorkUnits units = CURRENT.get();
+        if (units != null) {
+            synchronized (units) {
+                units.cancellation = cancellation;
+            }
+        }
+        return units;
+    }
+
+    /** Begins a unit of a {@linkplain #delegate delegated} task, and returns its end. Any thread may call either. */
+    public Runnable beginDelegated() {
+        Object key = new Object();
+        open(new Unit(key, false, () -> false));
+        return () -> close(key);
     }
 
     /** Returns whether the calling thread runs a task. */
@@ -143,24 +169,38 @@ public final class WorkUnits {
 
     /** An interrupt that the task has already consumed is not repeated, because that would end its cleanup. */
     private synchronized void defer(boolean undelivered) {
-        if (state == State.INTERRUPTED && (Thread.interrupted() || undelivered)) {
+        if (state == State.INTERRUPTED && ((cancellation == null && Thread.interrupted()) || undelivered)) {
             state = State.DEFERRED;
         } else if (undelivered) {
-            Thread.currentThread().interrupt();
+            call.thread().interrupt();
         }
     }
 
+    private void close(Object key) {
+        Runnable due = closeAndInterrupt(key);
+        if (due != null) {
+            // Without the monitor, because it runs application code.
+            due.run();
+            unitEnded.complete(null);
+        }
+    }
+
+    /** Returns the cancellation if that is due instead of an interrupt. */
     @SuppressWarnings("ReferenceEquality")
-    private synchronized void close(Object key) {
+    private synchronized @Nullable Runnable closeAndInterrupt(Object key) {
         boolean logCall = !open.isEmpty() && open.get(0).logCall();
         if (open.removeIf(unit -> unit.key() == key) && open.isEmpty()) {
             hasFinishedUnit |= !logCall;
             if (state == State.DEFERRED) {
                 state = State.INTERRUPTED;
+                if (cancellation != null) {
+                    return cancellation;
+                }
                 Thread.currentThread().interrupt();
                 unitEnded.complete(null);
             }
         }
+        return null;
     }
 
     /** Interrupts the task, or returns false if that waits for the end of a unit. Does not block. */

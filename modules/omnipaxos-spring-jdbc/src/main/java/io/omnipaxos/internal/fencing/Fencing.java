@@ -205,9 +205,13 @@ public final class Fencing implements CallFencing {
     }
 
     @Override
-    public List<StartupFault> checkTask(Class<?> type, Method task) {
+    public List<StartupFault> checkTask(Class<?> type, Method task, boolean reactive) {
         FencedMethod method = FencedMethod.of(type, task);
         if (managers != null && applies(method, method.isExplicit())) {
+            if (reactive && method.isExplicit() && managers.hasReactiveManager()) {
+                return TransactionManagers.cannotFenceReactive(
+                        method, "it is reactive or suspending, and the application has a ReactiveTransactionManager");
+            }
             hasTasks = true;
             FencedCall.warnOfAutoCommit(method, managers.beans(), "writes outside a transaction");
         }

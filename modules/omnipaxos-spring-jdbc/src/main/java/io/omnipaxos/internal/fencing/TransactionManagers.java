@@ -23,6 +23,7 @@ import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
@@ -141,7 +142,10 @@ final class TransactionManagers {
         TransactionAttribute attribute = transaction(method);
         boolean isRequired = method.isExplicit() || (attribute != null && !attribute.isReadOnly());
         if (reactive) {
-            return isRequired ? cannotFence(method, "it is reactive or suspending") : List.of();
+            return isRequired ? cannotFenceReactive(method, "it is reactive or suspending") : List.of();
+        }
+        if (method.isExplicit() && method.keyedJob() == null) {
+            UnfencedThreads.warn(method);
         }
         if (!canRun()) {
             return List.of();
@@ -196,6 +200,19 @@ final class TransactionManagers {
                     failure.toString());
             return Optional.of(new SQLException(failure));
         }
+    }
+
+    boolean hasReactiveManager() {
+        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, ReactiveTransactionManager.class).length > 0;
+    }
+
+    static List<StartupFault> cannotFenceReactive(FencedMethod method, String reason) {
+        return List.of(new StartupFault(
+                "The transactions of " + method + " cannot be fenced: " + reason,
+                "Move each JDBC or JPA transaction to a blocking method of another bean, with @Transactional and with fenced = true on @LeaderOnly or"
+                        + " @Exclusive, and call that on Dispatchers.IO or Schedulers.boundedElastic(). R2DBC cannot be fenced: remove "
+                        + method.declaration()
+                        + " or omnipaxos.fencing.all-methods, and compare the fencing token in your statements."));
     }
 
     private static List<StartupFault> cannotFence(FencedMethod method, String reason) {

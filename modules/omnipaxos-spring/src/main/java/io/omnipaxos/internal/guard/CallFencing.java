@@ -70,7 +70,7 @@ public interface CallFencing {
     List<StartupFault> check(Class<?> type, Method guarded, boolean reactive);
 
     /** As {@link #check}. A task does not return, so the warning that follows the call of another method is due now. */
-    List<StartupFault> checkTask(Class<?> type, Method task);
+    List<StartupFault> checkTask(Class<?> type, Method task, boolean reactive);
 
     /** Returns whether the calling thread's state can select the database or schema of a transaction. */
     boolean hasTenants(ConfigurableListableBeanFactory beans);

@@ -56,7 +56,7 @@ final class NoFencing implements CallFencing {
     }
 
     @Override
-    public List<StartupFault> checkTask(Class<?> type, Method task) {
+    public List<StartupFault> checkTask(Class<?> type, Method task, boolean reactive) {
         return check(type, task, false);
     }
 

@@ -24,7 +24,8 @@ public record TaskStatus(
 
     static final String STUCK =
             "ignores its interrupt, so it may run next to its successor, and cannot start again on this node."
-                    + " Let InterruptedException end its loop, check Thread.currentThread().isInterrupted(), and give blocking I/O a timeout";
+                    + " Let InterruptedException end its loop, check Thread.currentThread().isInterrupted(), and give blocking I/O a timeout."
+                    + " In a coroutine, rethrow CancellationException, suspend in each iteration, and wrap blocking waits in runInterruptible";
 
     private static final int TOLERATED_FAILURES = 2;
 

@@ -1,6 +1,10 @@
 package io.omnipaxos.internal.transaction;
 
+import io.omnipaxos.internal.async.AsyncUnits;
 import io.omnipaxos.internal.concurrent.WorkUnits;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -8,6 +12,11 @@ import org.springframework.transaction.TransactionStatus;
 
 /** Makes each transaction of a leader task one of its {@link WorkUnits}. */
 public final class TaskTransactions implements TransactionExecutionListener, OwnCallback {
+
+    /** The ends of the open units of suspending and reactive tasks. A transaction that is cancelled as it begins reports no end. */
+    private final Map<TransactionExecution, Runnable> delegated = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private volatile boolean hasDelegated;
 
     private TaskTransactions() {}
 
@@ -18,8 +27,15 @@ public final class TaskTransactions implements TransactionExecutionListener, Own
 
     @Override
     public void beforeBegin(TransactionExecution transaction) {
-        // A reactive transaction ends on another thread.
-        if (transaction instanceof TransactionStatus && transaction.isNewTransaction()) {
+        if (!transaction.isNewTransaction()) {
+            return;
+        }
+        Runnable end = AsyncUnits.begin();
+        if (end != null) {
+            hasDelegated = true;
+            delegated.put(transaction, end);
+        } else if (transaction instanceof TransactionStatus) {
+            // A reactive transaction ends on another thread, so it is no unit of a blocking task.
             WorkUnits.begin(transaction, transaction::isCompleted);
         }
     }
@@ -27,17 +43,25 @@ public final class TaskTransactions implements TransactionExecutionListener, Own
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
         if (beginFailure != null) {
-            WorkUnits.end(transaction);
+            end(transaction);
         }
     }
 
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
-        WorkUnits.end(transaction);
+        end(transaction);
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
+        end(transaction);
+    }
+
+    private void end(TransactionExecution transaction) {
         WorkUnits.end(transaction);
+        Runnable end = hasDelegated ? delegated.remove(transaction) : null;
+        if (end != null) {
+            end.run();
+        }
     }
 }

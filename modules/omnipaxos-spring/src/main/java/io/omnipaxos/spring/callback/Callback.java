@@ -1,5 +1,8 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.async.AwaitedCoroutine;
+import io.omnipaxos.internal.async.AwaitedPublisher;
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.reflection.Proxies;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -60,21 +63,39 @@ record Callback(CallbackKind kind, String beanName, Object receiver, Method meth
         return Proxies.targetOf(receiver);
     }
 
-    /** Calls it with those of the facts that it takes. */
+    /** Calls it with those of the facts that it takes, and waits for its coroutine or for the publisher of a task. */
     void invoke(List<Object> facts) throws Throwable {
-        Object[] arguments = SuspendingCallbacks.parameters(method).stream()
+        Object[] arguments = parameters(method).stream()
                 .map(parameter ->
                         facts.stream().filter(parameter::isInstance).findFirst().orElseThrow())
                 .toArray();
-        if (KotlinDetector.isSuspendingFunction(method)) {
-            SuspendingCallbacks.await(method, receiver, arguments);
+        Execution execution = execution();
+        boolean task = kind == CallbackKind.TASK;
+        if (execution == Execution.SUSPENDING) {
+            AwaitedCoroutine.awaitFunction(method, receiver, arguments, task);
             return;
         }
+        Object result;
         try {
-            method.invoke(receiver, arguments);
+            result = method.invoke(receiver, arguments);
         } catch (InvocationTargetException thrown) {
             throw thrown.getTargetException();
         }
+        if (task && execution == Execution.FLOW) {
+            AwaitedCoroutine.awaitFlow(result);
+        } else if (task && execution.isPublisher()) {
+            AwaitedPublisher.awaitResult(result);
+        }
+    }
+
+    Execution execution() {
+        return Execution.of(target().getClass(), method);
+    }
+
+    /** Returns the parameter types without the continuation of a suspending function. */
+    static List<Class<?>> parameters(Method method) {
+        List<Class<?>> all = List.of(method.getParameterTypes());
+        return KotlinDetector.isSuspendingFunction(method) ? all.subList(0, all.size() - 1) : all;
     }
 
     /** Class and name of the method, in words. */

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.names.LeadershipNames;
@@ -50,18 +51,26 @@ record CallbackMethods(Class<?> type, Map<Method, List<CallbackKind>> kinds) {
     /** The parameters that nobody can fill. */
     List<StartupFault> faults() {
         List<StartupFault> faults = new ArrayList<>();
-        kinds.forEach((method, kindsOfMethod) ->
-                kindsOfMethod.forEach(kind -> SuspendingCallbacks.parameters(method).stream()
-                        .filter(parameter -> !kind.accepts(parameter))
-                        .forEach(parameter -> faults.add(parameterFault(method, kind, parameter)))));
-        kinds.keySet().stream()
-                .filter(method -> KotlinDetector.isSuspendingFunction(method) && !SuspendingCallbacks.areSupported())
-                .forEach(method -> faults.add(new StartupFault(
-                        "The callback " + type.getName() + "." + method.getName()
-                                + "() is a suspending function, which Spring can call only with Reactor and Kotlin reflection",
-                        "Add the dependencies org.jetbrains.kotlinx:kotlinx-coroutines-reactor and"
-                                + " org.jetbrains.kotlin:kotlin-reflect.")));
+        kinds.forEach((method, kindsOfMethod) -> kindsOfMethod.forEach(kind -> Callback.parameters(method).stream()
+                .filter(parameter -> !kind.accepts(parameter))
+                .forEach(parameter -> faults.add(parameterFault(method, kind, parameter)))));
+        kinds.forEach((method, kindsOfMethod) -> {
+            if (KotlinDetector.isSuspendingFunction(method) || kindsOfMethod.contains(CallbackKind.TASK)) {
+                Execution.of(type, method)
+                        .missingLibrary(kindsOfMethod.get(0).annotationName() + " method " + type.getName() + "."
+                                + method.getName() + "()")
+                        .ifPresent(faults::add);
+            }
+        });
         return faults;
+    }
+
+    /** Returns the callbacks whose result nobody subscribes to. */
+    List<Method> unsubscribed() {
+        return kinds.keySet().stream()
+                .filter(method -> !kinds.get(method).contains(CallbackKind.TASK)
+                        && Execution.of(type, method).isStream())
+                .toList();
     }
 
     /** Declares the names of the callbacks, and returns what is wrong with them. */

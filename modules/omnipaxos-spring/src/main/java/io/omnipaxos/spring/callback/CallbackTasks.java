@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.tasks.LeaderTask;
 import io.omnipaxos.internal.tasks.LeaderTasks;
@@ -27,6 +28,9 @@ final class CallbackTasks {
     /** Has no effect for another name of the same bean. */
     synchronized void declare(Callback method, LeaderTasks registry, CallFencing fencing) {
         if (of(method).isEmpty()) {
+            if (method.execution().isPublisher()) {
+                AwaitedPublisher.enableContextPropagation();
+            }
             String id = method.beanName() + "." + method.method().getName();
             declared.add(new Declared(method, registry.declare(id, name), registry, fencing));
         }

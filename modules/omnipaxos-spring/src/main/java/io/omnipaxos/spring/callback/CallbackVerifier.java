@@ -41,6 +41,13 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
             CallbackMethods methods = CallbackMethods.of(type);
             faults.addAll(methods.faults());
             faults.addAll(methods.declare(names));
+            methods.unsubscribed()
+                    .forEach(method -> LOGGER.warn(
+                            "The leadership callback {}.{}() returns a {}, to which nothing subscribes. Wait for it within the callback, with block() or"
+                                    + " in a suspending function, or annotate the method with @WhileLeader instead",
+                            type.getName(),
+                            method.getName(),
+                            method.getReturnType().getSimpleName()));
             if (!methods.isEmpty() && !beanFactory.isSingleton(beanName)) {
                 faults.add(methods.scopeFault(beanName));
             } else if (methods.hasTasks() && faults.isEmpty()) {

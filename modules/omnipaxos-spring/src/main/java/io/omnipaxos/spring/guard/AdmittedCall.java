@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.AsyncUnits;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.leadership.Admission;
@@ -18,6 +19,7 @@ final class AdmittedCall implements GuardedCall {
     private final Admission admission;
     private final CallObserver observer;
     private final AtomicBoolean ended = new AtomicBoolean();
+    private final @Nullable Runnable endOfUnit = AsyncUnits.begin();
 
     private AdmittedCall(Admission admission, CallObserver observer) {
         this.admission = admission;
@@ -115,6 +117,9 @@ final class AdmittedCall implements GuardedCall {
         if (ended.compareAndSet(false, true)) {
             admission.close();
             observer.completed(failure);
+            if (endOfUnit != null) {
+                endOfUnit.run();
+            }
         }
     }
 }

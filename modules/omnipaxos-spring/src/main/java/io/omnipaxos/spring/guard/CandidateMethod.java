@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
@@ -20,6 +21,7 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
@@ -84,7 +86,7 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
     /** Whether nobody misses a result. */
     boolean isSkippable() {
         return isVoid()
-                || execution().isPublisher()
+                || execution().isStream()
                 || ((isListener() || isPolled()) && !method.getReturnType().isPrimitive());
     }
 
@@ -217,6 +219,10 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
                 && !is(LeaderOnly.class)
                 && !is(Exclusive.class)
                 && !is(RunOnce.class);
+    }
+
+    boolean isKotlin() {
+        return KotlinDetector.isKotlinType(method.getDeclaringClass());
     }
 
     /** As a person would find it in the code. */

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.concurrent.Confinement;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.observation.ExclusiveObserver;

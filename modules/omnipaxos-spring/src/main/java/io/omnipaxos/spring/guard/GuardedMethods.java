@@ -1,6 +1,8 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.guard.CallFencing;
+import io.omnipaxos.internal.reflection.KotlinNames;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
@@ -114,6 +116,11 @@ final class GuardedMethods {
         }
         Refusal.of(candidate, annotation.getEnum("otherwise", Exclusive.Otherwise.class))
                 .ifPresent(faults::add);
+        if (annotation.getString("key").isEmpty()) {
+            String key =
+                    "'" + candidate.owner().getName() + "." + candidate.method().getName() + "'";
+            KotlinNames.warning(candidate.method(), "key", key, "its lock").ifPresent(warnings::add);
+        }
         if (candidate.isScheduled() && !methods.containsKey(candidate.method())) {
             warnings.add(candidate.description()
                     + " is @Scheduled and @Exclusive, so each node runs it in turn: the lock only keeps the runs from"

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.guard.JobRun;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

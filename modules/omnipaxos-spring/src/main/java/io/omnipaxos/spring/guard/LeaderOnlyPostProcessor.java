@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
@@ -206,7 +207,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
 
     private void enableReactorPropagation(Class<?> type) {
         if (LeaderOnlyRules.isCandidate(type) && rules.of(type).returnsPublishers()) {
-            ReactiveCall.enableContextPropagation();
+            AwaitedPublisher.enableContextPropagation();
         }
     }
 

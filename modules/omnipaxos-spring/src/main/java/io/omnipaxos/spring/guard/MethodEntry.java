@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Coroutines;
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.outcome.RunProgress;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,9 @@ final class MethodEntry {
 
     /** Calls the method. A job can also be run-once work. */
     static @Nullable Object proceed(MethodInvocation invocation) throws Throwable {
-        return enter(invocation, Guard.LEADER_ONLY, () -> enter(invocation, Guard.RUN_ONCE, invocation::proceed));
+        Object result =
+                enter(invocation, Guard.LEADER_ONLY, () -> enter(invocation, Guard.RUN_ONCE, invocation::proceed));
+        return Execution.COROUTINES_PRESENT ? Coroutines.follow(invocation.getMethod(), result) : result;
     }
 
     private static @Nullable Object enter(MethodInvocation invocation, Guard guard, RunProgress.Body<Throwable> method)

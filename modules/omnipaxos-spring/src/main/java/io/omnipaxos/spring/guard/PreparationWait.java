@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.AsyncUnits;
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.concurrent.RequestThreads;
 import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.preparation.Preparations;
@@ -63,7 +65,8 @@ record PreparationWait(
         boolean independent = isRequestThread()
                 || (method.handler() && (eventLoop || !blocking))
                 || CallObserver.CURRENT.get() != null
-                || WorkUnits.isInTask();
+                || WorkUnits.isInTask()
+                || AsyncUnits.isInTask();
         return work == null ? null : new PreparationWait(bean, leadership, work.renewal(), token, running, independent);
     }
 

@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Coroutines;
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.propagation.WorkContextAccessor;
@@ -14,7 +16,6 @@ import org.reactivestreams.Subscription;
 import org.springframework.aop.ProxyMethodInvocation;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 import reactor.core.publisher.SignalType;
@@ -25,7 +26,7 @@ import reactor.util.context.ContextView;
 
 /**
  * A call of a reactive or suspending method under a guard. Each subscription is let in, invokes the method, and ends when it
- * terminates or is cancelled. Loaded only if such a method exists.
+ * terminates or is cancelled. A {@link CoroutineCall} then waits for its coroutine. Loaded only if such a method exists.
  */
 @SuppressWarnings("try")
 final class ReactiveCall {
@@ -46,22 +47,29 @@ final class ReactiveCall {
         this.guard = guard;
     }
 
-    /** Without this, an operator that runs on another thread would write without a token. */
-    static void enableContextPropagation() {
-        Hooks.enableAutomaticContextPropagation();
-    }
-
     Object result() {
         Flux<Object> guarded = Flux.deferContextual(this::subscribed);
-        return execution == Execution.FLUX ? guarded : guarded.singleOrEmpty();
+        return switch (execution) {
+            case FLUX -> guarded;
+            case FLOW -> Coroutines.asFlow(guarded);
+            default -> guarded.singleOrEmpty();
+        };
     }
 
     /** Fails the result of an exclusive method if its lock is lost when it is subscribed to, or when it completes. */
     static @Nullable Object verified(@Nullable Object result, ExclusiveMethod method) {
+        if (method.execution() == Execution.FLOW) {
+            return Coroutines.transform(result, work -> verifiedFlux(work, method));
+        }
         if (!(result instanceof Publisher<?> publisher)) {
             return result;
         }
-        Flux<Object> verified = Flux.deferContextual(subscriber -> {
+        Flux<Object> verified = verifiedFlux(publisher, method);
+        return result instanceof Mono ? verified.singleOrEmpty() : verified;
+    }
+
+    private static Flux<Object> verifiedFlux(Publisher<?> publisher, ExclusiveMethod method) {
+        return Flux.deferContextual(subscriber -> {
             ExclusiveCall call = chainOf(subscriber).innermost(each -> each.isOf(method));
             if (call == null) {
                 return Flux.<Object>from(publisher);
@@ -81,7 +89,6 @@ final class ReactiveCall {
                 return attempt;
             });
         });
-        return result instanceof Mono ? verified.singleOrEmpty() : verified;
     }
 
     /** Defers a step that would block while the call's lock is suspended. */
@@ -104,7 +111,8 @@ final class ReactiveCall {
                         .plus(subscriber
                                 .<WorkContext>getOrEmpty(WorkContextAccessor.KEY)
                                 .orElse(WorkContext.empty())),
-                chainOfCaller.plus(CallChain.current()).plus(chainOf(subscriber)));
+                chainOfCaller.plus(CallChain.current()).plus(chainOf(subscriber)),
+                subscriber);
         try (Admission.Scope scope = surrounding.bind()) {
             CompletableFuture<@Nullable GuardedCall> entry = guard.get();
             if (entry.isDone() && !entry.isCompletedExceptionally()) {
@@ -132,11 +140,14 @@ final class ReactiveCall {
                 });
     }
 
-    private Flux<Object> run(GuardedCall call, Surrounding surrounding) {
+    private Flux<Object> run(GuardedCall admitted, Surrounding surrounding) {
+        GuardedCall call = execution.isCoroutine()
+                ? new CoroutineCall(admitted, invocation, execution, surrounding.subscriber())
+                : admitted;
         Flux<Object> work = untilInterrupted(invoke(call, surrounding), call)
                 .concatWith(whenDecided(call, () -> Mono.fromRunnable(call::verifyResult)));
         // An unconfined caller would be queued on the function's thread, and resume there in the function's context.
-        Flux<Object> signals = execution == Execution.SUSPENDING ? work.publishOn(Schedulers.boundedElastic()) : work;
+        Flux<Object> signals = execution.isCoroutine() ? work.publishOn(Schedulers.boundedElastic()) : work;
         return signalIn(surrounding, signals)
                 .onErrorResume(failure -> end(call, failure, surrounding).concatWith(Mono.error(failure)))
                 .concatWith(Flux.defer(() -> end(call, null, surrounding)))
@@ -166,8 +177,8 @@ final class ReactiveCall {
                 Admission.Scope scope = call.bind()) {
             CallChain chain = CallChain.current();
             WorkContext work = chain.forOperators();
-            Object result = execution == Execution.SUSPENDING
-                    ? Continuations.in(work, chain, invocation).proceed()
+            Object result = execution.isCoroutine()
+                    ? ((CoroutineCall) call).proceed(work, chain)
                     : invocation.invocableClone().proceed();
             Flux<Object> flux = result instanceof Publisher<?> publisher
                     ? Flux.from(publisher)
@@ -201,7 +212,7 @@ final class ReactiveCall {
     }
 
     /** What the subscriber has, outside the guard. */
-    private record Surrounding(WorkContext work, CallChain chain) {
+    private record Surrounding(WorkContext work, CallChain chain, ContextView subscriber) {
 
         Admission.Scope bind() {
             Admission.Scope tokens = work.bind();

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.OnLeaderRevoked;
@@ -7,10 +8,12 @@ import io.omnipaxos.spring.StartupFault;
 import java.util.Optional;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.KotlinDetector;
-import org.springframework.util.ClassUtils;
 
 /** What cannot work about a guarded method, in words: the first fault of each method. */
 final class Refusal {
+
+    private static final String OPEN_IN_KOTLIN =
+            "Declare the class and its annotated functions open, or apply the kotlin-spring compiler plugin and annotate the class with @Component";
 
     private final Guard guard;
     private final CandidateMethod candidate;
@@ -42,7 +45,8 @@ final class Refusal {
     static StartupFault finalClass(Guard guard, Class<?> type) {
         return new StartupFault(
                 guard.annotation + " is on the final class " + type.getName() + ", which cannot be proxied",
-                "Make the class non-final, or hand the work to " + guard.alternative + ".");
+                (KotlinDetector.isKotlinType(type) ? OPEN_IN_KOTLIN : "Make the class non-final")
+                        + ", or hand the work to " + guard.alternative + ".");
     }
 
     static StartupFault droppedName(CandidateMethod candidate, String ofClass) {
@@ -80,7 +84,10 @@ final class Refusal {
                         "is " + which + ": no proxy can guard it",
                         candidate.isOnlyInherited()
                                 ? "Put @LeaderOnly on the methods that need it, not on their class."
-                                : "Make it non-" + which + ", or hand the work to " + guard.alternative + ".");
+                                : (which.equals("final") && candidate.isKotlin()
+                                                ? OPEN_IN_KOTLIN
+                                                : "Make it non-" + which)
+                                        + ", or hand the work to " + guard.alternative + ".");
     }
 
     private Optional<StartupFault> meaningless() {
@@ -99,24 +106,7 @@ final class Refusal {
     }
 
     private Optional<StartupFault> missingLibrary() {
-        if (candidate.execution() == Execution.SUSPENDING
-                && !(isPresent("kotlinx.coroutines.reactor.MonoKt") && KotlinDetector.isKotlinReflectPresent())) {
-            return fault(
-                    "is a suspending function, which Spring can intercept only with Reactor and Kotlin reflection",
-                    "Add the dependencies org.jetbrains.kotlinx:kotlinx-coroutines-reactor and"
-                            + " org.jetbrains.kotlin:kotlin-reflect.");
-        }
-        if (candidate.execution().isPublisher()
-                && !(isPresent("io.micrometer.context.ContextRegistry") && isPresent("reactor.core.publisher.Flux"))) {
-            return fault(
-                    "returns a reactive type, whose operators receive the fencing token only through context propagation",
-                    "Add the dependencies io.micrometer:context-propagation and io.projectreactor:reactor-core.");
-        }
-        return Optional.empty();
-    }
-
-    private static boolean isPresent(String className) {
-        return ClassUtils.isPresent(className, Refusal.class.getClassLoader());
+        return candidate.execution().missingLibrary(guard.annotation + " method " + candidate.description());
     }
 
     /** Results that come after the guard is gone. */
@@ -125,8 +115,10 @@ final class Refusal {
         if (unfinished.isPresent()) {
             return fault(
                     "returns " + unfinished.get() + ", so the work continues after the guard has ended",
-                    "Return a CompletableFuture, Mono or Flux of plain values, which counts as running until it completes,"
-                            + " or guard the work itself.");
+                    candidate.execution() == Execution.SUSPENDING
+                            ? "Await the work within the function. To return a Flow, Flux or Mono, remove the modifier suspend."
+                            : "Return a CompletableFuture, Mono, Flux or Flow of plain values, which counts as running until it completes,"
+                                    + " or guard the work itself.");
         }
         return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.StartupFault;
 import java.lang.reflect.Method;
@@ -53,7 +54,8 @@ final class RunOnceRefusal {
             return fault(
                     candidate,
                     "returns a value or suspends, but a skipped call has no result",
-                    "Make it void, and wait for asynchronous work within it, with join(), block() or runBlocking.");
+                    "Make it void, and wait for asynchronous work within it, with join(), block() or runBlocking(WorkContextElement())."
+                            + " With block(), add io.micrometer:context-propagation and set spring.reactor.context-propagation=auto, so that the operators have its token.");
         }
         return Refusal.unreachable(Guard.RUN_ONCE, candidate);
     }

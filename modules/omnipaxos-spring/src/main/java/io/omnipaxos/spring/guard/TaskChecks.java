@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
@@ -45,7 +46,7 @@ final class TaskChecks {
             faults.addAll(declarationFault(task)
                     .or(() -> proxied ? selfInvocationFault(task) : Optional.empty())
                     .map(List::of)
-                    .orElseGet(() -> fencing.checkTask(type, method)));
+                    .orElseGet(() -> fencing.checkTask(type, method, task.execution() != Execution.IMMEDIATE)));
         }
         return faults;
     }
@@ -63,12 +64,11 @@ final class TaskChecks {
                     "is @Async, so its work could not be interrupted",
                     "Remove @Async: a task has its own thread.");
         }
-        // Kotlin compiles the result Nothing to Void.
-        if (!List.of(void.class, Void.class).contains(task.method().getReturnType())) {
+        if (hasResult(task)) {
             return fault(
                     task,
-                    "returns a value or suspends, so its work could outlast the call",
-                    "Return void, and block until the thread is interrupted, for example with blockLast() or runBlocking.");
+                    "returns a value, so its work could outlast the call",
+                    "Return void and block until the thread is interrupted, or return a Flux, a Mono or a Flow. Declare a suspending function with the result Unit.");
         }
         if (Stream.of(LeaderOnly.class, Exclusive.class, RunOnce.class).anyMatch(task::is)) {
             return fault(
@@ -87,6 +87,18 @@ final class TaskChecks {
                     "Give the task a method of its own. For periodic work, use @LeaderOnly with @Scheduled instead.");
         }
         return Optional.empty();
+    }
+
+    private static boolean hasResult(CandidateMethod task) {
+        Method method = task.method();
+        if (task.execution() == Execution.SUSPENDING) {
+            // Kotlin's reflection fails on the result Nothing, also in Spring's proxies.
+            return !method.getGenericParameterTypes()[method.getParameterCount() - 1]
+                    .getTypeName()
+                    .endsWith("kotlin.Unit>");
+        }
+        // Kotlin compiles the result Nothing to Void.
+        return !task.execution().isStream() && !List.of(void.class, Void.class).contains(method.getReturnType());
     }
 
     /** A fenced task would silently write without its fence. */

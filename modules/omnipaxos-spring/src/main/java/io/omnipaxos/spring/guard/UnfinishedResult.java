@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +45,7 @@ final class UnfinishedResult {
         if (execution == Execution.SUSPENDING && CompletionStage.class.isAssignableFrom(result.toClass())) {
             return Optional.of(ClassUtils.getShortName(result.toClass()) + " from a suspending function");
         }
-        return Optional.ofNullable(find(execution.isPublisher() ? result.getGeneric(0) : result));
+        return Optional.ofNullable(find(execution.isStream() ? result.getGeneric(0) : result));
     }
 
     private static @Nullable String find(ResolvableType result) {

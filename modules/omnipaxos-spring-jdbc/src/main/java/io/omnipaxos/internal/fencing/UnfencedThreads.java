@@ -1,0 +1,72 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.internal.async.AwaitedPublisher;
+import io.omnipaxos.internal.guard.FencedMethod;
+import io.omnipaxos.spring.WhileLeader;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/**
+ * Warns about a fenced method that waits for a coroutine or a pipeline whose threads lack its token. A transaction on such a thread
+ * looks like any other, so only the compiled code shows this.
+ */
+final class UnfencedThreads {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+
+    private static final String RUN_BLOCKING = "kotlinx/coroutines/BuildersKt\\.runBlocking.*";
+    private static final String DISPATCHER =
+            "kotlinx/coroutines/(Dispatchers\\.get(IO|Default)|BuildersKt\\.withContext).*";
+    private static final String ELEMENT = ".*/WorkContextElement\\.<init>.*";
+    private static final String BLOCK = "reactor/core/publisher/(Mono|Flux)\\.block.*";
+    private static final String SCHEDULER = "reactor/core/scheduler/Schedulers\\..*";
+
+    private UnfencedThreads() {}
+
+    static void warn(FencedMethod method) {
+        CompiledCalls code = new CompiledCalls(method.type());
+        String start = CompiledCalls.nameOf(method.method());
+        // Most methods are ruled out by their own class, which keeps the startup fast.
+        Set<String> own = reachable(code, start, call -> call.startsWith(CompiledCalls.ownerOf(start)));
+        Set<String> calls = has(own, RUN_BLOCKING + "|" + BLOCK) ? reachable(code, start, call -> true) : Set.of();
+        boolean task = AnnotatedElementUtils.hasAnnotation(method.method(), WhileLeader.class);
+        if (has(calls, RUN_BLOCKING) && has(calls, DISPATCHER) && !has(calls, ELEMENT)) {
+            LOGGER.warn(
+                    "The fenced method {} calls runBlocking and changes the dispatcher. Transactions on another dispatcher are not fenced: {}",
+                    method,
+                    task
+                            ? "make it a suspending function, and remove runBlocking"
+                            : "use runBlocking(WorkContextElement())");
+        } else if (has(own, BLOCK) && has(calls, SCHEDULER) && !AwaitedPublisher.hasContextPropagation()) {
+            LOGGER.warn(
+                    "The fenced method {} blocks on a pipeline that uses a scheduler. Transactions on its threads are not fenced: add"
+                            + " io.micrometer:context-propagation, and {}",
+                    method,
+                    task ? "return the pipeline instead of blocking" : "set spring.reactor.context-propagation=auto");
+        }
+    }
+
+    private static Set<String> reachable(CompiledCalls code, String start, Predicate<String> followed) {
+        Set<String> found = new HashSet<>();
+        Deque<String> pending = new ArrayDeque<>(List.of(start));
+        while (!pending.isEmpty()) {
+            String call = pending.remove();
+            if (found.add(call) && followed.test(call)) {
+                pending.addAll(code.of(call));
+            }
+        }
+        return found;
+    }
+
+    private static boolean has(Set<String> calls, String pattern) {
+        return calls.stream().anyMatch(Pattern.compile(pattern).asMatchPredicate());
+    }
+}

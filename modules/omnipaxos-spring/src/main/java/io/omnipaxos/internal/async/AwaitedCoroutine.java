@@ -1,0 +1,40 @@
+package io.omnipaxos.internal.async;
+
+import io.omnipaxos.spring.propagation.WorkContextElement;
+import java.lang.reflect.Method;
+import java.util.function.Function;
+import kotlin.coroutines.CoroutineContext;
+import kotlinx.coroutines.Dispatchers;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.core.CoroutinesUtils;
+
+/** As {@link AwaitedPublisher}, and waits until a cancelled coroutine has completed. Loaded only with coroutines. */
+public final class AwaitedCoroutine {
+
+    private AwaitedCoroutine() {}
+
+    /** @param task whether it runs on {@code Dispatchers.IO}, where it may block. A callback starts on the calling thread */
+    public static void awaitFunction(Method method, Object receiver, Object[] arguments, boolean task)
+            throws Throwable {
+        await(
+                task ? Dispatchers.getIO() : Dispatchers.getUnconfined(),
+                context -> RunningCoroutines.start(
+                        context, CoroutinesUtils.invokeSuspendingFunction(context, method, receiver, arguments)));
+    }
+
+    public static void awaitFlow(@Nullable Object flow) throws Throwable {
+        await(Dispatchers.getIO(), context -> Coroutines.in(context, Coroutines.asFlux(flow)));
+    }
+
+    private static void await(CoroutineContext dispatcher, Function<CoroutineContext, Publisher<?>> start)
+            throws Throwable {
+        RunningCoroutines running = new RunningCoroutines(dispatcher);
+        try {
+            AwaitedPublisher.await(work ->
+                    start.apply(dispatcher.plus(new WorkContextElement(work)).plus(running)));
+        } finally {
+            running.close().join();
+        }
+    }
+}
