@@ -42,11 +42,11 @@ import java.lang.annotation.Target;
  * <ul>
  *   <li>final classes; final, private and static methods; package-private methods inherited from another package;
  *   <li>{@code SKIP} on a request handler, a message listener, or a method that returns a value other than a
- *       {@code Mono} or {@code Flux};
+ *       {@code Mono}, {@code Flux} or {@code Flow};
  *   <li>return types whose work outlives the call: {@code DeferredResult}, {@code SseEmitter},
  *       {@code StreamingResponseBody}, {@code Callable}, a plain {@code Future}, reactive types other than
- *       {@code Mono}, {@code Flux} and {@code Publisher} (such as Kotlin's {@code Flow}), and a stream inside another
- *       result;
+ *       {@code Mono}, {@code Flux}, {@code Publisher} and Kotlin's {@code Flow}, and a stream inside another
+ *       result or from a suspending function;
  *   <li>a circular reference that would expose the bean without its proxy. Add {@code @Lazy} at the injection point.
  * </ul>
  *
@@ -59,7 +59,8 @@ import java.lang.annotation.Target;
  * the method, its operators and its child coroutines, but not in operators that the caller appends. The operators of a
  * {@code Mono} that a {@code suspend} function awaits have it only with Reactor's automatic context propagation. At the
  * drain timeout, the work is cancelled and the subscriber receives {@code NotLeaderException}. Code that ignores the
- * cancellation is still fenced.
+ * cancellation is still fenced. A cancelled coroutine counts as running until it has completed, whereas a {@code Mono} or
+ * {@code Flux} ends with its cancellation.
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -129,6 +130,17 @@ public @interface LeaderOnly {
      * {@code cancel-job}. Startup fails if the job has no timeout, or if its runs are not recorded.
      */
     boolean waitForUnfinished() default false;
+
+    /**
+     * For a {@code @Scheduled} method, whether a run never starts while the previous one of its schedule continues. That is already
+     * so for blocking, reactive and suspending methods on a thread pool. Set it with virtual threads, with {@code @Async}, or if the
+     * method returns a future. A cron time that is due during a run is then skipped.
+     *
+     * <p>Startup fails if the method is not a job, or if {@code omnipaxos.scheduling.record-runs} is false.
+     *
+     * @since 0.7.0
+     */
+    boolean preventOverlap() default false;
 
     /**
      * Whether the method's JDBC and JPA transactions are fenced: none commits once a later leader has begun a fenced transaction,

@@ -219,7 +219,7 @@ class JobProblemTests {
                     false);
 
             registrar.declare(
-                    new JobRegistrar.Declaration(options, method, null, false),
+                    new JobRegistrar.Declaration(options, method, null, false, false),
                     () -> registrar.scheduleCronTask(wrapping));
 
             assertThat(output)

@@ -8,6 +8,7 @@ import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.shedlock.AdoptionSettings;
 import io.omnipaxos.internal.jobs.shedlock.ShedLockAdoption;
 import io.omnipaxos.internal.preparation.Preparations;
+import io.omnipaxos.internal.reflection.KotlinNames;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.LeaderOnly;
@@ -135,7 +136,12 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         JobOptions options = options(declared, bean);
         JobRegistrar.Declarer declarer = options == null
                 ? adopt(declared, bean, zone(scheduled))
-                : new JobRegistrar.Declaration(options, method, zone(scheduled), CallFollower.follow(method, bean));
+                : new JobRegistrar.Declaration(
+                        options,
+                        method,
+                        zone(scheduled),
+                        CallFollower.follow(method, bean),
+                        declared.preventsOverlap());
         registrar.declare(declarer, () -> super.processScheduled(scheduled, method, bean));
         if (options != null) {
             unreported.put(options, declared.isPartlyOff(resolver));
@@ -220,6 +226,9 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                     "Use up to 200 letters, digits and the characters . _ - : $ #");
         }
 
+        if (!hasStatedName) {
+            KotlinNames.warning(method, "job", name, "its record").ifPresent(logger::warn);
+        }
         Owner former = owners.get(name);
         if (former != null && former.destroyed()) {
             postProcessBeforeDestruction(former.bean(), owner);

@@ -57,6 +57,13 @@ public final class DeclaredTimeouts {
         boolean hasJobs = false;
         for (Method method : methods) {
             ScheduledMethod scheduled = ScheduledMethod.of(type, method);
+            boolean isRecordedJob = !prototype && scheduled.isRepeated() && recordsRuns();
+            if (!isRecordedJob && scheduled.preventsOverlap()) {
+                faults.add(
+                        new StartupFault(
+                                name(type, method) + " has preventOverlap, but is not a job with run records",
+                                "The attribute applies to a repeated @Scheduled method of a singleton, unless omnipaxos.scheduling.record-runs is false. Otherwise use @Exclusive(otherwise = SKIP)."));
+            }
             if (!prototype && scheduled.isRepeated()) {
                 hasJobs = true;
                 try {

@@ -57,6 +57,7 @@ final class JobTimer {
     private @Nullable Claim scheduled;
     private long scheduledUntil = Schedule.LONG_AGO;
     private boolean punctual;
+    private boolean hasOverlapped;
     private long lastUnrecorded = Schedule.LONG_AGO;
     private long lastCatchUp = Schedule.LONG_AGO;
 
@@ -304,7 +305,10 @@ final class JobTimer {
 
     /** Whether a run that Spring's timer has not started itself, or the fixed delay after it, keeps the timer from starting one. */
     boolean yieldsToRequestedThread(long now) {
-        return (isOccupied() && occupants.stream().anyMatch(run -> !run.source().isTimer()))
+        return (isOccupied()
+                        && (spec.awaitsWork()
+                                || occupants.stream()
+                                        .anyMatch(run -> !run.source().isTimer())))
                 || (schedule() instanceof PeriodicSchedule periodic
                         && periodic.fixedDelay()
                         && !hasPassed(periodic, requestedThreadVacatedAt, now));
@@ -326,6 +330,13 @@ final class JobTimer {
     void began(ActiveRun run, long gapEnd) {
         if (phase == Phase.PLACED) {
             withdraw();
+        }
+        if (!hasOverlapped
+                && !spec.asynchronous()
+                && spec.overlaps()
+                && occupants.stream().anyMatch(other -> !other.equals(run) && other.isWorking())) {
+            hasOverlapped = true;
+            step.emit(new Notice.RunsOverlap());
         }
         Claim claim = run.claim();
         if (run.isRecorded() && claim.isScheduled() && !spec.overlaps()) {
@@ -378,10 +389,11 @@ final class JobTimer {
 
     /** A fixed delay counts from the completion of a future that the method has returned. With {@code @Async}, runs overlap. */
     private boolean delaysNext(ActiveRun run) {
-        return schedule() instanceof PeriodicSchedule periodic
-                && periodic.fixedDelay()
-                && !spec.asynchronous()
-                && !run.source().isTimer()
-                && run.isWorking();
+        return spec.awaitsWork()
+                || (schedule() instanceof PeriodicSchedule periodic
+                        && periodic.fixedDelay()
+                        && !spec.asynchronous()
+                        && !run.source().isTimer()
+                        && run.isWorking());
     }
 }

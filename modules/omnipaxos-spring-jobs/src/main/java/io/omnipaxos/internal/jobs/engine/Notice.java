@@ -43,6 +43,9 @@ public sealed interface Notice extends Effect {
 
     record RunOutlivesToken(RunRef run, boolean interrupted) implements Notice {}
 
+    /** For the first time, the scheduler has started a run before the previous one has ended. */
+    record RunsOverlap() implements Notice {}
+
     record RunAbandoned(RunRef run) implements Notice {}
 
     record AbandonedRunEnded(RunRef run, Duration elapsed) implements Notice {}

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.launch;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.CronSchedule;
 import io.omnipaxos.internal.jobs.engine.PeriodicSchedule;
@@ -86,7 +87,8 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
      * @param zone of a cron expression; null for that of the scheduler's clock
      */
     public record Declaration(
-            JobOptions options, Method method, @Nullable ZoneId zone, boolean asynchronous) implements Declarer {
+            JobOptions options, Method method, @Nullable ZoneId zone, boolean asynchronous, boolean preventsOverlap)
+            implements Declarer {
 
         @Override
         public Declaration declare(Task task) {
@@ -233,7 +235,11 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         TaskScheduler target = scheduler instanceof TaskSchedulerRouter
                 ? new Routing(Objects.requireNonNull(beanFactory)).targetOf(task.getRunnable())
                 : scheduler;
-        boolean overlaps = target instanceof SimpleAsyncTaskScheduler && !(task instanceof FixedDelayTask);
+        boolean overlaps = target instanceof SimpleAsyncTaskScheduler
+                && !(task instanceof FixedDelayTask)
+                && !declaration.preventsOverlap();
+        boolean reactive =
+                Execution.of(declaration.method().getDeclaringClass(), declaration.method()) != Execution.IMMEDIATE;
         // A mock has no clock.
         Clock clock = Objects.requireNonNullElseGet(target.getClock(), Clock::systemDefaultZone);
         Schedule schedule = task instanceof IntervalTask interval
@@ -274,7 +280,8 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
                 declaration.asynchronous(),
                 overlaps,
                 atStartup && !timers.continuePeriods(),
-                clock.getZone());
+                clock.getZone(),
+                declaration.preventsOverlap() || (reactive && !declaration.asynchronous()));
         SchedulerLauncher launcher = new SchedulerLauncher(scheduler, threads, task.getRunnable(), clock);
         JobWork work = JobWork.of(declaration.method(), task.getRunnable(), declaration.asynchronous());
         TimerBinding binding = jobs.add(declaration.options(), new JobTask(spec, work, launcher), clock);

@@ -120,6 +120,11 @@ final class NoticeLog {
                     job.name(),
                     renewal.above(),
                     renewal.token());
+        } else if (notice instanceof Notice.RunsOverlap) {
+            log.warn(
+                    "Runs of the job {} overlap, because its scheduler starts a thread for each, as Spring does with virtual threads. To skip"
+                            + " a time while a run continues, use @LeaderOnly(preventOverlap = true)",
+                    job.name());
         } else if (notice instanceof Notice.SwitchedOffOnLeader) {
             log.warn(
                     "The job {} is switched off on its leader, but not on this node, so its times are skipped. Use the same cron"

@@ -100,7 +100,7 @@ public final class ShedLockAdoption {
         boolean asynchronous = CallFollower.follow(method, bean);
         return task -> {
             JobOptions options = tryToAdopt(locked, task);
-            return options == null ? null : new JobRegistrar.Declaration(options, method, zone, asynchronous);
+            return options == null ? null : new JobRegistrar.Declaration(options, method, zone, asynchronous, false);
         };
     }
 
