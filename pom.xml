@@ -82,6 +82,9 @@
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
         <spring-boot.version>4.1.0</spring-boot.version>
+        <!-- For tests; the version that Spring Boot manages. -->
+        <kotlin.version>2.3.21</kotlin.version>
+        <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
         <archunit.version>1.5.0</archunit.version>
         <embedded-redis.version>1.4.4</embedded-redis.version>
         <japicmp.version>0.25.4</japicmp.version>
@@ -705,6 +708,35 @@
                 <!-- Many wait: for a server that does not answer, or until a lease has ended. -->
                 <tests.processes.autoconfigure>4</tests.processes.autoconfigure>
             </properties>
+        </profile>
+
+        <profile>
+            <!-- The coroutines of Spring Boot 3.5. -->
+            <id>old-coroutines</id>
+            <dependencyManagement>
+                <dependencies>
+                    <dependency>
+                        <groupId>org.jetbrains.kotlinx</groupId>
+                        <artifactId>kotlinx-coroutines-core</artifactId>
+                        <version>1.8.1</version>
+                    </dependency>
+                    <dependency>
+                        <groupId>org.jetbrains.kotlinx</groupId>
+                        <artifactId>kotlinx-coroutines-core-jvm</artifactId>
+                        <version>1.8.1</version>
+                    </dependency>
+                    <dependency>
+                        <groupId>org.jetbrains.kotlinx</groupId>
+                        <artifactId>kotlinx-coroutines-reactive</artifactId>
+                        <version>1.8.1</version>
+                    </dependency>
+                    <dependency>
+                        <groupId>org.jetbrains.kotlinx</groupId>
+                        <artifactId>kotlinx-coroutines-reactor</artifactId>
+                        <version>1.8.1</version>
+                    </dependency>
+                </dependencies>
+            </dependencyManagement>
         </profile>
 
         <profile>

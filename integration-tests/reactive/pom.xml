@@ -17,9 +17,6 @@
 
     <properties>
         <tests.processes>1</tests.processes>
-        <!-- The version that Spring Boot manages. -->
-        <kotlin.version>2.3.21</kotlin.version>
-        <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     </properties>
 
     <dependencies>
@@ -61,6 +58,16 @@
         <dependency>
             <groupId>io.omnipaxos</groupId>
             <artifactId>fixtures</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-jdbc</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>

@@ -95,6 +95,9 @@ public final class FaultSuite {
         if (settings.faults().contains(Fault.LOCK_SWITCH)) {
             cluster.setFeatureLevel(Services.OPERATIONS_LEVEL);
         }
+        if (settings.suspending()) {
+            cluster.useSuspendingRelay();
+        }
         if (settings.virtualThreads()) {
             cluster.useVirtualThreads();
         }

@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.util.ClassUtils;
 
 /**
  * The settings of one run.
@@ -27,6 +28,7 @@ import org.springframework.boot.convert.DurationStyle;
  * @param fenced false for the control, whose transactional workloads are expected to violate their rules
  * @param keys whether the nodes have keyed jobs and {@code @RunOnce}
  * @param work the application's work that the nodes have
+ * @param suspending whether the fenced relay is a Kotlin coroutine
  * @param nodes the size of the cluster
  * @param release the directory with the jars that the nodes start with, or null for the current version
  * @param javaHome the JDK of the nodes, or null for that of this process
@@ -44,6 +46,7 @@ record Settings(
         boolean fenced,
         boolean keys,
         Job.Selection work,
+        boolean suspending,
         int nodes,
         Path release,
         boolean virtualThreads,
@@ -64,6 +67,7 @@ record Settings(
             "fenced",
             "keys",
             "work",
+            "suspending",
             "nodes",
             "release",
             "virtual-threads",
@@ -94,6 +98,10 @@ record Settings(
         }
         if (work != Job.Selection.DEFAULTS && !plan.isEmpty()) {
             throw new IllegalArgumentException("faults.plan needs faults.work=defaults");
+        }
+        if (suspending && (work != Job.Selection.RELAY || !ClassUtils.isPresent("kotlin.Unit", null))) {
+            throw new IllegalArgumentException(
+                    "faults.suspending needs faults.work=relay and the Maven profile coroutines");
         }
         for (Fault fault : faults) {
             if (!fault.suits(work)) {
@@ -153,6 +161,7 @@ record Settings(
                 !"false".equals(values.get("fenced")),
                 keys,
                 work,
+                Boolean.parseBoolean(values.get("suspending")),
                 values.containsKey("nodes") ? Integer.parseInt(values.get("nodes")) : DEFAULT_NODES,
                 values.containsKey("release")
                         ? Path.of(values.get("release")).toAbsolutePath().normalize()
@@ -210,6 +219,7 @@ record Settings(
                 + (fenced ? "" : " -Dfaults.fenced=false")
                 + (keys == (release == null) || hasWork() ? "" : " -Dfaults.keys=" + keys)
                 + (hasWork() ? " -Dfaults.work=" + work : "")
+                + (suspending ? " -Pcoroutines -Dfaults.suspending=true" : "")
                 + (nodes == DEFAULT_NODES ? "" : " -Dfaults.nodes=" + nodes)
                 + (release == null ? "" : " -Dfaults.release=" + release)
                 + (virtualThreads ? " -Dfaults.virtual-threads=true" : "")

@@ -146,6 +146,11 @@ public final class Cluster implements AutoCloseable {
         return database.jdbc().queryForObject("SELECT COUNT(*) FROM " + table + " WHERE token > 0", Long.class) > 0;
     }
 
+    public void useSuspendingRelay() {
+        set("node.suspending", true);
+        set("spring.main.sources", RelayApplication.class.getPackageName() + ".SuspendingRelay");
+    }
+
     public void useVirtualThreads() {
         set("spring.threads.virtual.enabled", true);
     }

@@ -23,6 +23,7 @@ import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -86,7 +87,22 @@ public class RelayApplication {
         return new Relays(jdbc, transactions, recorder);
     }
 
-    /** One method for each {@link Outbox}. */
+    @Bean
+    @ConditionalOnProperty(name = "node.suspending", havingValue = "false", matchIfMissing = true)
+    BlockingRelay blockingRelay(Relays relays) {
+        return new BlockingRelay(relays);
+    }
+
+    /** The relay of {@link Outbox#FENCED}, unless {@code SuspendingRelay} takes its place. */
+    record BlockingRelay(Relays relays) {
+
+        @WhileLeader(fenced = true)
+        public void fenced() throws InterruptedException {
+            relays.relay(Outbox.FENCED);
+        }
+    }
+
+    /** The controls, and what all relays share. */
     public static class Relays {
 
         private final JdbcTemplate jdbc;
@@ -101,11 +117,6 @@ public class RelayApplication {
             this.recorder = recorder;
         }
 
-        @WhileLeader(fenced = true)
-        public void fenced() throws InterruptedException {
-            relay(Outbox.FENCED);
-        }
-
         @WhileLeader
         public void unfenced() throws InterruptedException {
             relay(Outbox.UNFENCED);
@@ -117,7 +128,7 @@ public class RelayApplication {
             commitBatch(Outbox.SHEDLOCK);
         }
 
-        private void relay(Outbox outbox) throws InterruptedException {
+        public void relay(Outbox outbox) throws InterruptedException {
             recorder.record(Kind.RELAY_ENTERED, outbox.name(), 0);
             try {
                 while (!Thread.currentThread().isInterrupted()) {
@@ -130,7 +141,7 @@ public class RelayApplication {
             }
         }
 
-        private int commitBatch(Outbox outbox) {
+        public int commitBatch(Outbox outbox) {
             Batch batch = transactions.execute(status -> new Batch(System.nanoTime(), relayBatch(outbox)));
             if (batch.rows() > 0) {
                 recorder.record(Kind.RELAY_COMMITTED, outbox.name(), batch.rows(), batch.began());
