@@ -14,7 +14,11 @@ public final class AwaitedCoroutine {
 
     private AwaitedCoroutine() {}
 
-    /** @param task whether it runs on {@code Dispatchers.IO}, where it may block. A callback starts on the calling thread */
+    /**
+     * Calls a suspending function.
+     *
+     * @param task whether it runs on {@code Dispatchers.IO}, where it may block. A callback starts on the calling thread
+     */
     public static void awaitFunction(Method method, Object receiver, Object[] arguments, boolean task)
             throws Throwable {
         await(

@@ -23,7 +23,7 @@ public enum Execution {
     /** Whether the bridge between coroutines and Reactor is on the class path. */
     public static final boolean COROUTINES_PRESENT = isPresent("kotlinx.coroutines.reactor.MonoKt");
 
-    /** @param type the class of the bean, which may resolve a type variable of an inherited method */
+    /** Classifies a method. The class of its bean may resolve a type variable of an inherited method. */
     public static Execution of(Class<?> type, Method method) {
         if (KotlinDetector.isSuspendingFunction(method)) {
             return SUSPENDING;
@@ -51,7 +51,7 @@ public enum Execution {
         return isPublisher() || this == FLOW;
     }
 
-    /** @param method describes the method, as the beginning of a sentence */
+    /** Returns the fault if a library is absent. Its description begins with the given one of the method. */
     public Optional<StartupFault> missingLibrary(String method) {
         if (isCoroutine() && !(COROUTINES_PRESENT && KotlinDetector.isKotlinReflectPresent())) {
             return Optional.of(new StartupFault(
