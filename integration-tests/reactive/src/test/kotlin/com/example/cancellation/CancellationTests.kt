@@ -3,11 +3,12 @@ package com.example.cancellation
 import com.example.support.FakeReactiveTransactions
 import com.example.support.Gate
 import io.omnipaxos.leadership.Leaderships
-import io.omnipaxos.spring.LockLostException
-import io.omnipaxos.spring.LockTakenException
+import io.omnipaxos.lock.FencedLocks
 import io.omnipaxos.service.job.RunRecord.Outcome
 import io.omnipaxos.spring.Exclusive
 import io.omnipaxos.spring.LeaderOnly
+import io.omnipaxos.spring.LockLostException
+import io.omnipaxos.spring.LockTakenException
 import io.omnipaxos.spring.scheduling.ScheduledJobs
 import io.omnipaxos.spring.scheduling.ScheduledRun
 import io.omnipaxos.spring.test.AutoConfigureTestLeadership
@@ -16,16 +17,22 @@ import io.omnipaxos.spring.test.TestLeadership
 import java.time.Duration
 import java.time.Instant
 import java.util.concurrent.CopyOnWriteArrayList
+import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.CoroutineStart.UNDISPATCHED
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.NonCancellable
+import kotlinx.coroutines.async
 import kotlinx.coroutines.cancelAndJoin
 import kotlinx.coroutines.coroutineScope
 import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.collect
 import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.flow.flowOf
+import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.reactor.awaitSingleOrNull
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import org.assertj.core.api.Assertions.assertThat
@@ -45,6 +52,7 @@ import org.springframework.scheduling.annotation.Scheduled
 import org.springframework.stereotype.Component
 import org.springframework.transaction.annotation.EnableTransactionManagement
 import org.springframework.transaction.annotation.Transactional
+import reactor.core.publisher.Mono
 
 /** A cancelled coroutine keeps its lock or its admission until it has completed. */
 @SpringBootTest(properties = ["omnipaxos.scheduling.record-runs=true", "spring.main.web-application-type=none"])
@@ -53,6 +61,7 @@ import org.springframework.transaction.annotation.Transactional
 class CancellationTests @Autowired constructor(
     private val leadership: TestLeadership,
     private val leaderships: Leaderships,
+    private val locks: FencedLocks,
     private val orders: Orders,
     private val transactions: FakeReactiveTransactions,
 ) {
@@ -172,13 +181,79 @@ class CancellationTests @Autowired constructor(
         assertThat(result.failure()).hasMessage("no data for " + Instant.EPOCH)
     }
 
-    private fun isTaken() = runCatching { orders.probe() }.exceptionOrNull() is LockTakenException
+    @Test
+    fun `a flow may emit null`(): Unit = runBlocking {
+        assertThat(orders.values(1, null, 3).toList()).containsExactly(1, null, 3)
+    }
+
+    @Test
+    fun `a caller is not refused by the call that it has just cancelled`(): Unit = runBlocking(Dispatchers.Default) {
+        val caller = launch { orders.ship { gate.pass() } }
+        gate.awaitEntry()
+        caller.cancelAndJoin()
+
+        val next = async(start = UNDISPATCHED) { orders.ship {} }
+        gate.open()
+
+        next.await()
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = ["function", "flow", "mono", "blocking holder"])
+    fun `a coroutine that the holder wakes on its own thread does not enter the lock`(kind: String): Unit = runBlocking {
+        val signal = CompletableDeferred<Unit>()
+        val waiter = async(Dispatchers.Unconfined) {
+            signal.await()
+            runCatching {
+                when (kind) {
+                    "flow" -> orders.stream {}.collect()
+                    "mono" -> orders.mono().awaitSingleOrNull()
+                    else -> orders.ship {}
+                }
+            }.exceptionOrNull()
+        }
+
+        if (kind == "blocking holder") {
+            orders.blocking {
+                signal.complete(Unit)
+                await().until { waiter.isCompleted }
+            }
+        } else {
+            orders.ship {
+                withContext(Dispatchers.IO) { signal.complete(Unit) }
+                waiter.join()
+            }
+        }
+
+        assertThat(waiter.await()).isInstanceOf(LockTakenException::class.java)
+    }
+
+    @Test
+    fun `the holder enters again however it waits`(): Unit = runBlocking(Dispatchers.Unconfined) {
+        orders.ship {
+            orders.ship { orders.stream { orders.ship {} }.collect() }
+            orders.mono().awaitSingleOrNull()
+            withContext(Dispatchers.IO) {
+                orders.mono().block()
+                runBlocking { orders.ship {} }
+            }
+        }
+        orders.blocking { runBlocking { orders.ship {} } }
+    }
+
+    private fun isTaken() = locks.tryLock("order").map { it.close() }.isEmpty
 
     @Component
     class Orders {
 
         @Exclusive(key = "'order'")
-        fun probe() {}
+        fun blocking(work: () -> Unit) = work()
+
+        @Exclusive(key = "'order'")
+        fun mono(): Mono<Int> = Mono.just(1)
+
+        @Exclusive(key = "'order'")
+        fun values(vararg values: Int?): Flow<Int?> = flowOf(*values)
 
         @Exclusive(key = "'order'")
         suspend fun ship(work: suspend () -> Unit) = work()

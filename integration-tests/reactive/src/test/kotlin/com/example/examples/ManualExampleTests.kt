@@ -8,8 +8,12 @@ import io.omnipaxos.leadership.Leaderships
 import io.omnipaxos.lock.FencedLocks
 import io.omnipaxos.spring.test.AutoConfigureTestLeadership
 import io.omnipaxos.spring.test.TestLeadership
+import java.time.Duration
+import kotlinx.coroutines.CoroutineStart.UNDISPATCHED
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
+import kotlinx.coroutines.cancelAndJoin
+import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import kotlinx.coroutines.withTimeoutOrNull
@@ -59,7 +63,20 @@ class ManualExampleTests @Autowired constructor(private val leadership: TestLead
         shipping.ship("7") { withContext(Dispatchers.IO) { key = leaderships.currentFence().orElseThrow().name() } }
 
         assertThat(key).isEqualTo("order-7")
-        assertThat(locks.tryLock("order-7").map { it.close() }).isPresent
+        await().until { locks.tryLock("order-7").map { it.close() }.isPresent }
+    }
+
+    @Test
+    fun `shipping releases a lock that is granted as it is cancelled`(@Autowired shipping: Shipping): Unit = runBlocking {
+        val holder = locks.tryLock("order-8").orElseThrow()
+        val caller = launch(start = UNDISPATCHED) { shipping.ship("8") {} }
+        holder.close()
+        // This thread is the caller's dispatcher, so it has not resumed yet.
+        await().during(Duration.ofMillis(150)).until { locks.tryLock("order-8").map { it.close() }.isEmpty }
+
+        caller.cancelAndJoin()
+
+        await().until { locks.tryLock("order-8").map { it.close() }.isPresent }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -11,8 +11,13 @@ import org.springframework.stereotype.Service
 class Shipping(private val locks: FencedLocks) {
 
     suspend fun ship(order: String, work: suspend () -> Unit) {
-        locks.acquire("order-$order", Duration.ofSeconds(5)).await().get().use { lock ->
+        val request = locks.acquire("order-$order", Duration.ofSeconds(5))
+        try {
+            val lock = request.await().get()
             withContext(lock.bind().use { WorkContextElement() }) { work() }
+        } finally {
+            // Through the request, because a cancelled await() drops a lock that was just granted.
+            request.thenAccept { lock -> lock.ifPresent { it.release() } }
         }
     }
 }

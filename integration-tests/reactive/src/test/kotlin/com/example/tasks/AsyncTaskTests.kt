@@ -148,6 +148,23 @@ class AsyncTaskTests @Autowired constructor(
     }
 
     @Test
+    fun `a blocking source has a thread of its own, and a handover waits for it`() {
+        tasks.pipeline = Mono.fromRunnable {
+            calls.add(Thread.currentThread().name)
+            gate.pass()
+        }
+        val token = leadership.elect("mono").fencingToken()
+        gate.awaitEntry()
+
+        val resigned = leaderships.get("mono").resign()
+
+        await().during(Duration.ofMillis(150)).until { leaderships.get("mono").holdsLease(token) }
+        gate.open()
+        assertThat(resigned.join()).isTrue
+        assertThat(calls.single()).contains("tasks").doesNotContain("boundedElastic")
+    }
+
+    @Test
     @Tag("long")
     fun `a coroutine that ignores its cancellation is stuck until it follows the advice`() {
         tasks.work = { gate.pass() }

@@ -103,7 +103,15 @@ public final class WorkUnits {
     /** Begins a unit of a {@linkplain #delegate delegated} task, and returns its end. Any thread may call either. */
     public Runnable beginDelegated() {
         Object key = new Object();
-        open(new Unit(key, false, () -> false));
+        Runnable due;
+        synchronized (this) {
+            open.add(new Unit(key, false, () -> false));
+            due = state == State.RUNNING || state == State.DEFERRED ? null : cancellation;
+        }
+        if (due != null) {
+            // The interrupt may still be on its way, and would cancel this unit halfway.
+            due.run();
+        }
         return () -> close(key);
     }
 
@@ -169,10 +177,10 @@ public final class WorkUnits {
 
     /** An interrupt that the task has already consumed is not repeated, because that would end its cleanup. */
     private synchronized void defer(boolean undelivered) {
-        if (state == State.INTERRUPTED && ((cancellation == null && Thread.interrupted()) || undelivered)) {
+        if (state == State.INTERRUPTED && (Thread.interrupted() || undelivered)) {
             state = State.DEFERRED;
         } else if (undelivered) {
-            call.thread().interrupt();
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +64,19 @@ class WorkUnitsTest {
 
         WorkUnits.end("transaction");
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void aDelegatedUnitThatBeginsAfterTheStopCancelsItsTaskFirst() {
+        AtomicInteger cancellations = new AtomicInteger();
+        WorkUnits.delegate(cancellations::incrementAndGet);
+        units.beginDelegated().run();
+        assertThat(cancellations).hasValue(0);
+
+        units.interruptBetweenUnits();
+        units.beginDelegated();
+
+        assertThat(cancellations).hasValue(1);
     }
 
     @Test

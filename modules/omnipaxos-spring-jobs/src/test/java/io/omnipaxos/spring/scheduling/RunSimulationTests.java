@@ -283,6 +283,24 @@ class RunSimulationTests {
         assertThat(problem.duration()).isGreaterThan(Duration.ofMinutes(3));
     }
 
+    @Test
+    void aRateFollowsALateCoroutineAtOnce() {
+        List<CallObserver> calls = new ArrayList<>();
+        node.awaitsWork = true;
+        node.fixedRate(Duration.ofSeconds(5), Duration.ZERO).work = () -> {
+            calls.add(CallObserver.CURRENT.get());
+            CallObserver.CURRENT.get().admit();
+        };
+        cluster.elect(node);
+        cluster.pass("11s");
+        assertThat(calls).hasSize(1);
+
+        calls.get(0).completed(null);
+        cluster.pass("1s");
+
+        assertThat(calls).hasSize(2);
+    }
+
     private static void forThreeTenants(Runnable task) {
         for (int tenant = 0; tenant < 3; tenant++) {
             new FutureTask<>(task, null).run();

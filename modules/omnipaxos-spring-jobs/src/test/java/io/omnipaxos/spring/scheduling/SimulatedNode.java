@@ -92,6 +92,7 @@ final class SimulatedNode implements Leadership {
     boolean logAway;
     boolean asynchronous;
     boolean overlaps;
+    boolean awaitsWork;
     boolean restartsPeriods = true;
     boolean schedulerRejects;
     boolean threadBusy;
@@ -265,7 +266,8 @@ final class SimulatedNode implements Leadership {
                 .add(
                         options,
                         new JobTask(
-                                new TimerSpec(schedule, asynchronous, overlaps, restartsPeriods, clock.getZone()),
+                                new TimerSpec(
+                                        schedule, asynchronous, overlaps, restartsPeriods, clock.getZone(), awaitsWork),
                                 JobWork.of(ReflectionUtils.findMethod(Runnable.class, "run"), method, asynchronous),
                                 launchers.apply(new SchedulerLauncher(
                                         scheduler, new SchedulerThreads(scheduler), method, clock))),

@@ -22,23 +22,29 @@ public final class AwaitedCoroutine {
     public static void awaitFunction(Method method, Object receiver, Object[] arguments, boolean task)
             throws Throwable {
         await(
-                task ? Dispatchers.getIO() : Dispatchers.getUnconfined(),
+                task,
                 context -> RunningCoroutines.start(
                         context, CoroutinesUtils.invokeSuspendingFunction(context, method, receiver, arguments)));
     }
 
     public static void awaitFlow(@Nullable Object flow) throws Throwable {
-        await(Dispatchers.getIO(), context -> Coroutines.in(context, Coroutines.asFlux(flow)));
+        await(true, context -> Coroutines.in(context, Coroutines.asFlux(flow)));
     }
 
-    private static void await(CoroutineContext dispatcher, Function<CoroutineContext, Publisher<?>> start)
-            throws Throwable {
+    private static void await(boolean task, Function<CoroutineContext, Publisher<?>> start) throws Throwable {
+        CoroutineContext dispatcher = task ? Dispatchers.getIO() : Dispatchers.getUnconfined();
+        boolean returned = false;
         RunningCoroutines running = new RunningCoroutines(dispatcher);
         try {
             AwaitedPublisher.await(work ->
                     start.apply(dispatcher.plus(new WorkContextElement(work)).plus(running)));
+            returned = true;
         } finally {
-            running.close().join();
+            // A callback that has given up on a call and returned is over, whereas a task would start again next to
+            // that call.
+            if (task || !returned) {
+                running.close().join();
+            }
         }
     }
 }

@@ -5,6 +5,10 @@ import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.propagation.WorkContextAccessor;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -17,6 +21,9 @@ import reactor.core.scheduler.Schedulers;
 /** Makes a publisher behave like a blocking call: it has the thread's tokens, and an interrupt cancels it. Loaded only with Reactor. */
 public final class AwaitedPublisher {
 
+    /** Bounds the wait for a cancellation, whose own handlers may begin a unit of work. */
+    private static final long CANCELLATION_MILLIS = 100;
+
     private AwaitedPublisher() {}
 
     /** Without this, an operator that runs on another thread would write without a token. */
@@ -28,11 +35,20 @@ public final class AwaitedPublisher {
         return Hooks.isAutomaticContextPropagationEnabled();
     }
 
-    /** Subscribes on another thread, because a source that never returns from its subscription could not be cancelled. */
+    /**
+     * Subscribes on a thread of its own, and waits for that too. A blocking source would keep the calling thread from cancelling it, and
+     * would hold up the other work of a shared thread.
+     */
     public static void awaitResult(@Nullable Object result) throws Throwable {
         Publisher<?> publisher =
                 (Publisher<?>) Objects.requireNonNull(result, "the method returned null instead of a publisher");
-        await(work -> Flux.from(publisher).subscribeOn(Schedulers.boundedElastic()));
+        String name = Thread.currentThread().getName() + "-source";
+        ExecutorService source = Executors.newSingleThreadExecutor(work -> new Thread(work, name));
+        try {
+            await(work -> Flux.from(publisher).subscribeOn(Schedulers.fromExecutorService(source)));
+        } finally {
+            CompletableFuture.runAsync(source::shutdown, source).join();
+        }
     }
 
     /** @throws InterruptedException once the publisher has been cancelled */
@@ -40,9 +56,17 @@ public final class AwaitedPublisher {
     static void await(Function<WorkContext, Publisher<?>> source) throws Throwable {
         CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
         Disposable.Swap subscription = Disposables.swap();
+        AtomicBoolean cancelling = new AtomicBoolean();
         Runnable cancellation = () -> {
-            subscription.dispose();
-            outcome.complete(new InterruptedException());
+            if (cancelling.compareAndSet(false, true)) {
+                subscription.dispose();
+                outcome.complete(new InterruptedException());
+            } else if (!outcome.isDone()) {
+                // The caller is about to begin a unit of work, which must find the task cancelled.
+                outcome.copy()
+                        .completeOnTimeout(null, CANCELLATION_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+            }
         };
         Throwable failure;
         try (Admission.Scope scope = AsyncUnits.delegate(cancellation)) {
@@ -52,7 +76,7 @@ public final class AwaitedPublisher {
                     .subscribe(value -> {}, outcome::complete, () -> outcome.complete(null)));
             failure = outcome.get();
         } finally {
-            subscription.dispose();
+            cancellation.run();
         }
         if (failure != null) {
             throw failure;

@@ -23,6 +23,9 @@ import reactor.util.context.ContextView;
  */
 public final class Coroutines {
 
+    /** Stands for an element of a {@code Flow} that is null, which a publisher cannot emit. */
+    private static final Object NULL = new Object();
+
     private Coroutines() {}
 
     /** Returns the context of the coroutine that has subscribed. */
@@ -39,19 +42,27 @@ public final class Coroutines {
     /** Returns a {@code Flow} that passes the context of its collector to the publisher. */
     public static Object asFlow(Flux<Object> work) {
         Flow<Object> flow = (collector, continuation) ->
-                ReactiveFlowKt.asFlow(in(continuation.getContext(), work)).collect(collector, continuation);
+                unboxed(in(continuation.getContext(), work)).collect(collector, continuation);
         return flow;
     }
 
     /** Collects a {@code Flow} in the context of the coroutine that subscribes. */
     public static Flux<Object> asFlux(@Nullable Object flow) {
         Flow<?> source = (Flow<?>) Objects.requireNonNull(flow, "the method returned null instead of a Flow");
-        return start(context -> ReactorFlowKt.asFlux(source, context));
+        Flow<Object> boxed = (collector, continuation) -> source.collect(
+                (value, next) -> collector.emit(Objects.requireNonNullElse(value, NULL), next), continuation);
+        return start(context -> ReactorFlowKt.asFlux(boxed, context));
     }
 
     /** Applies operators to a {@code Flow}. */
     public static Object transform(@Nullable Object flow, UnaryOperator<Flux<Object>> operators) {
-        return ReactiveFlowKt.asFlow(operators.apply(asFlux(flow)));
+        return unboxed(operators.apply(asFlux(flow)));
+    }
+
+    @SuppressWarnings("NullAway")
+    private static Flow<Object> unboxed(Flux<Object> elements) {
+        return (collector, continuation) -> ReactiveFlowKt.asFlow(elements)
+                .collect((value, next) -> collector.emit(NULL.equals(value) ? null : value, next), continuation);
     }
 
     /** Ties the result of a method to the call that guards it. Applied next to the method, because advice may subscribe later. */

@@ -67,9 +67,10 @@ record CallbackMethods(Class<?> type, Map<Method, List<CallbackKind>> kinds) {
 
     /** Returns the callbacks whose result nobody subscribes to. */
     List<Method> unsubscribed() {
-        return kinds.keySet().stream()
-                .filter(method -> !kinds.get(method).contains(CallbackKind.TASK)
-                        && Execution.of(type, method).isStream())
+        return kinds.entrySet().stream()
+                .filter(each -> !each.getValue().contains(CallbackKind.TASK))
+                .map(Map.Entry::getKey)
+                .filter(method -> Execution.of(type, method).isStream())
                 .toList();
     }
 

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * they do not pass to the tasks of executors, which run beside those calls or after them.
  *
  * @param calls the outermost first
+ * @param ofCoroutine whether a coroutine has bound it to the thread on which it runs at the moment
  */
-record CallChain(List<ExclusiveCall> calls) {
+record CallChain(List<ExclusiveCall> calls, boolean ofCoroutine) {
 
     static final CallChain EMPTY = new CallChain(List.of());
 
@@ -21,6 +22,10 @@ record CallChain(List<ExclusiveCall> calls) {
 
     /** Takes the chain of a reactive call to the threads of its operators. */
     private static final WorkContext.Key<CallChain> OF_OPERATORS = new WorkContext.Key<>();
+
+    CallChain(List<ExclusiveCall> calls) {
+        this(calls, false);
+    }
 
     /** Returns the chain of the calling thread. */
     static CallChain current() {

@@ -13,7 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import kotlin.coroutines.AbstractCoroutineContextElement;
 import kotlin.coroutines.Continuation;
+import kotlin.coroutines.ContinuationInterceptor;
 import kotlin.coroutines.CoroutineContext;
+import kotlinx.coroutines.Dispatchers;
 import kotlinx.coroutines.ThreadContextElement;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -38,11 +40,30 @@ final class CoroutineCall implements GuardedCall {
         this.call = call;
         this.invocation = invocation;
         this.execution = execution;
-        this.ofCaller = execution == Execution.FLOW ? Coroutines.contextOf(subscriber) : caller().getContext();
+        this.ofCaller = contextOfCaller(invocation, execution, subscriber);
         this.running = new RunningCoroutines(ofCaller);
     }
 
-    private Continuation<?> caller() {
+    /** Returns the chain in the context of an unconfined caller, or null for a caller with a dispatcher. */
+    static @Nullable CallChain chainIfUnconfined(
+            ProxyMethodInvocation invocation, Execution execution, ContextView subscriber) {
+        CoroutineContext context = contextOfCaller(invocation, execution, subscriber);
+        ContinuationInterceptor dispatcher = context.get(ContinuationInterceptor.Key);
+        if (dispatcher != null && !dispatcher.equals(Dispatchers.getUnconfined())) {
+            return null;
+        }
+        ChainElement own = context.get(ChainElement.KEY);
+        return own == null ? CallChain.EMPTY : own.chain;
+    }
+
+    private static CoroutineContext contextOfCaller(
+            ProxyMethodInvocation invocation, Execution execution, ContextView subscriber) {
+        return execution == Execution.FLOW
+                ? Coroutines.contextOf(subscriber)
+                : caller(invocation).getContext();
+    }
+
+    private static Continuation<?> caller(ProxyMethodInvocation invocation) {
         @Nullable Object[] arguments = invocation.getArguments();
         return (Continuation<?>) Objects.requireNonNull(arguments[arguments.length - 1]);
     }
@@ -59,7 +80,7 @@ final class CoroutineCall implements GuardedCall {
         }
         // Spring AOP starts the function in the context of its last argument.
         @Nullable Object[] arguments = invocation.getArguments().clone();
-        arguments[arguments.length - 1] = new InContext(caller(), context);
+        arguments[arguments.length - 1] = new InContext(caller(invocation), context);
         Object result = invocation.invocableClone(arguments).proceed();
         return result instanceof Publisher<?> function ? Coroutines.in(context, function) : result;
     }
@@ -118,7 +139,7 @@ final class CoroutineCall implements GuardedCall {
 
         ChainElement(CallChain chain) {
             super(KEY);
-            this.chain = chain;
+            this.chain = new CallChain(chain.calls(), true);
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.LockLostException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +29,8 @@ final class ExclusiveCall implements GuardedCall {
     private final SharedLock shared;
     private final ExclusiveObserver.Call observed;
     private final AtomicBoolean ended = new AtomicBoolean();
+    private final Map<String, ExclusiveCall> cancelledCalls;
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
     private volatile boolean resultVerified;
 
@@ -37,8 +40,17 @@ final class ExclusiveCall implements GuardedCall {
     private boolean committing;
     private boolean cancelled;
 
-    /** @param source the bean of the locks, which tells the nodes of one process apart */
-    ExclusiveCall(ExclusiveMethod method, FencedLock lock, FencedLocks source, ExclusiveObserver.Call observed) {
+    /**
+     * @param source the bean of the locks, which tells the nodes of one process apart
+     * @param cancelledCalls has this call under its key from its cancellation until its lock is released
+     */
+    ExclusiveCall(
+            ExclusiveMethod method,
+            FencedLock lock,
+            FencedLocks source,
+            ExclusiveObserver.Call observed,
+            Map<String, ExclusiveCall> cancelledCalls) {
+        this.cancelledCalls = cancelledCalls;
         this.method = method;
         this.lock = lock;
         this.source = source;
@@ -157,6 +169,8 @@ final class ExclusiveCall implements GuardedCall {
     @Override
     public synchronized boolean cancel() {
         cancelled = true;
+        cancelledCalls.put(lock.key(), this);
+        CompletableFuture<?> unused = released.thenRun(() -> cancelledCalls.remove(lock.key(), this));
         return !committing;
     }
 
@@ -174,7 +188,12 @@ final class ExclusiveCall implements GuardedCall {
 
     @Override
     public CompletableFuture<?> end(@Nullable Throwable failure) {
-        return finish(failure) ? lock.release() : CompletableFuture.completedFuture(true);
+        if (ended.get()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<?> release = finish(failure) ? lock.release() : CompletableFuture.completedFuture(true);
+        CompletableFuture<?> unused = release.thenRun(() -> released.complete(true));
+        return release;
     }
 
     /** As {@link #end}, and waits for the release. */

@@ -12,11 +12,13 @@ import io.omnipaxos.lock.LockException;
 import io.omnipaxos.spring.LockLostException;
 import io.omnipaxos.spring.LockTakenException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -37,6 +39,9 @@ final class ExclusiveInterceptor implements MethodInterceptor {
     /** The least wait of a task that a holder of the same key has submitted after its commit, and so just before its release. */
     private static final Duration WAIT_FOR_SUBMITTER = Duration.ofSeconds(10);
 
+    /** The least wait behind a call of this node that was cancelled. Its caller has continued already, and may be the one who asks. */
+    private static final Duration WAIT_FOR_CANCELLED = Duration.ofSeconds(1);
+
     private static final String TRANSACTION_ADVICE =
             "org.springframework.transaction.interceptor.TransactionInterceptor";
 
@@ -44,6 +49,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
     private final Supplier<FencedLocks> locks;
     private final Supplier<CallFencing> fencing;
     private final Supplier<ExclusiveObserver> observer;
+    private final Map<String, ExclusiveCall> cancelledCalls = new ConcurrentHashMap<>();
 
     ExclusiveInterceptor(
             Function<MethodInvocation, ExclusiveMethod> methods,
@@ -191,9 +197,10 @@ final class ExclusiveInterceptor implements MethodInterceptor {
             ExclusiveCall enclosing = CallChain.current().innermost(call -> call.has(source, key));
             this.lender = enclosing == null ? source : enclosing.forNestedCalls();
             boolean followsHolder = Confinement.wasWithheld(value -> key.equals(Nesting.lockKey(value)));
-            this.waitFor = followsHolder && method.waitFor().compareTo(WAIT_FOR_SUBMITTER) < 0
+            Duration least = followsHolder
                     ? WAIT_FOR_SUBMITTER
-                    : method.waitFor();
+                    : cancelledCalls.containsKey(key) ? WAIT_FOR_CANCELLED : Duration.ZERO;
+            this.waitFor = method.waitFor().compareTo(least) < 0 ? least : method.waitFor();
             this.observed = observer.get().start(method.name());
         }
 
@@ -256,7 +263,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         private @Nullable ExclusiveCall enter(Optional<FencedLock> lock) {
             if (lock.isPresent()) {
                 observed.acquired();
-                return new ExclusiveCall(method, lock.get(), source, observed);
+                return new ExclusiveCall(method, lock.get(), source, observed, cancelledCalls);
             }
             observed.notAcquired(null);
             if (method.skips()) {

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.propagation.WorkContextAccessor;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -111,7 +112,7 @@ final class ReactiveCall {
                         .plus(subscriber
                                 .<WorkContext>getOrEmpty(WorkContextAccessor.KEY)
                                 .orElse(WorkContext.empty())),
-                chainOfCaller.plus(CallChain.current()).plus(chainOf(subscriber)),
+                chainOfCaller(subscriber).plus(chainOf(subscriber)),
                 subscriber);
         try (Admission.Scope scope = surrounding.bind()) {
             CompletableFuture<@Nullable GuardedCall> entry = guard.get();
@@ -121,6 +122,21 @@ final class ReactiveCall {
             }
             return signalIn(surrounding, runAfter(entry, surrounding));
         }
+    }
+
+    /**
+     * An unconfined coroutine resumes on the thread that wakes it, which may be inside the very lock that it is about to request. So
+     * the chain of the thread counts only if the caller cannot be such a coroutine.
+     */
+    private CallChain chainOfCaller(ContextView subscriber) {
+        CallChain ofThread = chainOfCaller.plus(CallChain.current());
+        if (execution.isCoroutine()) {
+            return Objects.requireNonNullElse(
+                    CoroutineCall.chainIfUnconfined(invocation, execution, subscriber), ofThread);
+        }
+        // Only block() and its like capture the thread's context without bringing a chain.
+        boolean blocks = subscriber.hasKey(WorkContextAccessor.KEY) && !subscriber.hasKey(CallChain.class);
+        return (chainOfCaller.ofCoroutine() || ofThread.ofCoroutine()) && !blocks ? CallChain.EMPTY : ofThread;
     }
 
     private Flux<Object> runAfter(CompletableFuture<@Nullable GuardedCall> entry, Surrounding surrounding) {

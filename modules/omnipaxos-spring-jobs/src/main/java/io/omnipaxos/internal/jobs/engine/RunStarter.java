@@ -154,6 +154,12 @@ final class RunStarter {
             }
         } else if (!timer.schedule().isRecorded()) {
             if (timer.yieldsToRequestedThread(now)) {
+                if (timer.spec().awaitsWork()
+                        && timer.schedule() instanceof PeriodicSchedule rate
+                        && !rate.fixedDelay()) {
+                    // The next run follows at once, as it does after a blocking one that is late.
+                    timer.owe(now);
+                }
                 return false;
             }
             timer.forgiveUntil(Schedule.NEVER);
