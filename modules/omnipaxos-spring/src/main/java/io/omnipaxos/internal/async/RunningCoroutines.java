@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.async;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -92,21 +94,21 @@ public final class RunningCoroutines extends AbstractCoroutineContextElement imp
     public CompletableFuture<Void> close() {
         closed = true;
         // The starts come first, because each may add a job before it completes.
-        CompletableFuture<?>[] starts = running.keySet().stream()
-                .filter(CompletableFuture.class::isInstance)
-                .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(starts).thenCompose(started -> jobsStopped());
-    }
-
-    private CompletableFuture<Void> jobsStopped() {
-        CompletableFuture<?>[] stopping = running.entrySet().stream()
-                .filter(each -> each.getKey() instanceof Job job && (job.isCancelled() || job.equals(first.get())))
-                .map(Map.Entry::getValue)
-                .filter(completed -> !completed.isDone())
-                .toArray(CompletableFuture<?>[]::new);
+        for (Object work : running.keySet()) {
+            if (work instanceof CompletableFuture<?> start && !start.isDone()) {
+                return start.thenCompose(started -> close());
+            }
+        }
+        List<CompletableFuture<Void>> stopping = new ArrayList<>();
+        running.forEach((work, completed) -> {
+            if (work instanceof Job job && !job.isCompleted() && (job.isCancelled() || job.equals(first.get()))) {
+                stopping.add(completed);
+            }
+        });
         // A coroutine can cancel further ones as it stops.
-        return stopping.length == 0
+        return stopping.isEmpty()
                 ? CompletableFuture.allOf()
-                : CompletableFuture.allOf(stopping).thenCompose(stopped -> close());
+                : CompletableFuture.allOf(stopping.toArray(CompletableFuture<?>[]::new))
+                        .thenCompose(stopped -> close());
     }
 }
