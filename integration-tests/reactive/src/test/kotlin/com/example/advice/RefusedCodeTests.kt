@@ -17,6 +17,7 @@ import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.reactor.awaitSingleOrNull
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import org.assertj.core.api.Assertions.assertThat
@@ -77,8 +78,9 @@ class RefusedCodeTests {
         mapOf(
             "bridgedTask() calls runBlocking" to "make it a suspending function",
             "bridgedCall() calls runBlocking" to "use runBlocking(WorkContextElement())",
-            "blockingTask() blocks on a pipeline" to "return the pipeline",
-            "blockingCall() blocks on a pipeline" to "spring.reactor.context-propagation=auto",
+            "blockingTask() waits for a pipeline" to "return the pipeline",
+            "blockingCall() waits for a pipeline" to "spring.reactor.context-propagation=auto",
+            "awaitingTask() waits for a pipeline" to "spring.reactor.context-propagation=auto",
             "autoCommitting() writes outside a transaction" to "TransactionTemplate",
             "elected() returns a Mono" to "block()",
             "Traps.remind\$" to "job = \"traps.remind\\\$",
@@ -174,6 +176,11 @@ class RefusedCodeTests {
                 delay(Long.MAX_VALUE)
                 jdbc.update("delete from outbox")
             }
+        }
+
+        @WhileLeader(name = "d", fenced = true)
+        suspend fun awaitingTask() {
+            Mono.never<Int>().publishOn(Schedulers.boundedElastic()).awaitSingleOrNull()
         }
 
         @OnLeaderElected

@@ -26,7 +26,8 @@ final class UnfencedThreads {
     private static final String DISPATCHER =
             "kotlinx/coroutines/(Dispatchers\\.get(IO|Default)|BuildersKt\\.withContext).*";
     private static final String ELEMENT = ".*/WorkContextElement\\.<init>.*";
-    private static final String BLOCK = "reactor/core/publisher/(Mono|Flux)\\.block.*";
+    private static final String BLOCK =
+            "(reactor/core/publisher/(Mono|Flux)\\.block|kotlinx/coroutines/react(or|ive)/\\w+\\.await).*";
     private static final String SCHEDULER = "reactor/core/scheduler/Schedulers\\..*";
 
     private UnfencedThreads() {}
@@ -47,10 +48,12 @@ final class UnfencedThreads {
                             : "use runBlocking(WorkContextElement())");
         } else if (has(own, BLOCK) && has(calls, SCHEDULER) && !AwaitedPublisher.hasContextPropagation()) {
             LOGGER.warn(
-                    "The fenced method {} blocks on a pipeline that uses a scheduler. Transactions on its threads are not fenced: add"
+                    "The fenced method {} waits for a pipeline that uses a scheduler. Transactions on its threads are not fenced: add"
                             + " io.micrometer:context-propagation, and {}",
                     method,
-                    task ? "return the pipeline instead of blocking" : "set spring.reactor.context-propagation=auto");
+                    task && method.method().getReturnType() == void.class
+                            ? "return the pipeline instead of blocking"
+                            : "set spring.reactor.context-propagation=auto");
         }
     }
 
