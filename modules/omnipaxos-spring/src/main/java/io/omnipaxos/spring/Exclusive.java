@@ -24,11 +24,11 @@ import java.lang.annotation.Target;
  *
  * <p>The call chain is the method's own thread, the operators of its {@code Mono} or {@code Flux}, and its coroutine
  * with that coroutine's children. Nested calls with the same key share the lock and its token, and fail if it is lost.
+ * Parallel branches enter one at a time, each within its {@link #waitFor}. A nested call that outlives its caller keeps
+ * the lock until it ends. Code that holds the key through {@code FencedLocks} is not part of the chain.
  *
  * <p>A cancelled coroutine keeps the lock until it has completed, for which it needs its caller's dispatcher. So a
  * blocking call must not wait for that lock on the thread of the {@code runBlocking} that has cancelled it.
- * Parallel branches enter one at a time, each within its {@link #waitFor}. A nested call that outlives its caller keeps
- * the lock until it ends. Code that holds the key through {@code FencedLocks} is not part of the chain.
  *
  * <h2>Work after the commit</h2>
  *
