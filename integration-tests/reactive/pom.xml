@@ -74,8 +74,8 @@
 
     <build>
         <plugins>
-            <!-- The compiler needs the system property idea.config.path. It sets that itself, but Surefire restores the system properties when a
-                 module that is built in parallel ends its tests. So .mvn/jvm.config has it. -->
+            <!-- The compiler needs some idea.* system properties. It sets them itself, but Surefire restores the system properties when a
+                 module that is built in parallel ends its tests. So .mvn/jvm.config has them. -->
             <plugin>
                 <groupId>org.jetbrains.kotlin</groupId>
                 <artifactId>kotlin-maven-plugin</artifactId>
