@@ -1,6 +1,7 @@
 package com.example.advice
 
 import com.example.support.Database
+import io.omnipaxos.internal.async.AwaitedPublisher
 import io.omnipaxos.leadership.Leaderships
 import io.omnipaxos.lock.FencedLocks
 import io.omnipaxos.spring.Exclusive
@@ -76,6 +77,7 @@ class FollowedAdviceTests @Autowired constructor(
 
     @Test
     fun `a blocking method passes its fence to coroutines and operators`() {
+        assertThat(AwaitedPublisher.hasContextPropagation()).isTrue
         probe.refusals.clear()
 
         advised.bridged()

@@ -16,6 +16,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Makes a publisher behave like a blocking call: it has the thread's tokens, and an interrupt cancels it. Loaded only with Reactor. */
@@ -31,8 +32,14 @@ public final class AwaitedPublisher {
         Hooks.enableAutomaticContextPropagation();
     }
 
+    /** Tries it out, because the Reactor of Spring Boot 3.5 has no getter. Must not be called on an event loop. */
+    @SuppressWarnings("try")
     public static boolean hasContextPropagation() {
-        return Hooks.isAutomaticContextPropagationEnabled();
+        try (Admission.Scope scope = new WorkContext.Key<Boolean>().bind(true)) {
+            return Boolean.TRUE.equals(
+                    Mono.deferContextual(context -> Mono.just(context.hasKey(WorkContextAccessor.KEY)))
+                            .block());
+        }
     }
 
     /**
