@@ -33,7 +33,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The page over HTTP, in an application that Spring Security protects as Spring Boot sets it up. */
 @Tag("long")
-@Tag("gate")
 class DashboardTests {
 
     private static final String LOGIN =
