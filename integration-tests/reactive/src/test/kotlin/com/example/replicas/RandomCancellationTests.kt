@@ -26,8 +26,8 @@ class RandomCancellationTests {
         for (pid in 1..2) {
             val result = Files.readAllLines(directory.resolve("result-$pid")).map { it.split("=") }.associate { it[0] to it[1].toInt() }
             println("Replica $pid: $result")
-            assertThat(result).containsEntry("overlaps", 0).containsEntry("free keys", 2)
-            assertThat(listOf("completed", "cancelled inside", "cancelled while waiting").sumOf { result.getValue(it) }).isEqualTo(Replica.CALLS)
+            assertThat(result).containsEntry("overlaps", 0).containsEntry("free keys", 2).containsKeys("cancelled inside", "cancelled while waiting")
+            assertThat(listOf("completed", "cancelled inside", "cancelled while waiting").sumOf { result[it] ?: 0 }).isEqualTo(Replica.CALLS)
         }
     }
 
