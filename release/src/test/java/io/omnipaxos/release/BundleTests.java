@@ -37,6 +37,12 @@ import org.w3c.dom.NodeList;
 @Tag("long")
 class BundleTests {
 
+    /** No application could refer to them. */
+    private static final Set<String> REMOVED_PACKAGE_PRIVATE_CLASSES = Set.of(
+            "io/omnipaxos/spring/callback/SuspendingCallbacks.class",
+            "io/omnipaxos/spring/guard/Continuations.class",
+            "io/omnipaxos/spring/guard/Execution.class");
+
     /** Never released, so no repository other than the bundle has it. */
     private static final String VERSION = "999.0.0";
 
@@ -220,6 +226,7 @@ class BundleTests {
 
         assertThat(entries(released))
                 .filteredOn(entry -> entry.matches("io/omnipaxos/(?!internal/|.*/core5/)[^$]*\\.(class|sql)"))
+                .filteredOn(entry -> !REMOVED_PACKAGE_PRIVATE_CLASSES.contains(entry))
                 .isNotEmpty()
                 .isSubsetOf(entriesWithDependencies(artifact));
     }
