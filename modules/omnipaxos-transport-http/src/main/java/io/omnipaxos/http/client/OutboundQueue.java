@@ -91,11 +91,16 @@ final class OutboundQueue {
 
     /** Takes messages in order, as many as fit; a single one that is too large is taken alone. */
     List<Envelope> take(long fitting) {
+        return take(fitting, Long.MAX_VALUE);
+    }
+
+    /** As {@link #take(long)}, with a limit for a message that is taken alone. */
+    List<Envelope> take(long fitting, long fittingAlone) {
         List<Envelope> taken = new ArrayList<>();
         lock.lock();
         try {
             long size = MessageSize.BATCH;
-            while (!waiting.isEmpty() && (taken.isEmpty() || size + waiting.getFirst().size <= fitting)) {
+            while (!waiting.isEmpty() && size + waiting.getFirst().size <= (taken.isEmpty() ? fittingAlone : fitting)) {
                 size += waiting.getFirst().size;
                 taken.add(removeOldest().envelope);
             }

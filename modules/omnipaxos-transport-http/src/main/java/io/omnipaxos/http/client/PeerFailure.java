@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.core5.http.NoHttpResponseException;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class PeerFailure extends Exception {
 
     private static final long serialVersionUID = 1L;
+
+    static final String USE_HTTPS =
+            "that port requires TLS; write https:// in the peers' URLs and set omnipaxos.transport.ssl-bundle,"
+                    + " or give peers a port of their own with omnipaxos.transport.port";
+
+    /** The first bytes of the record with which Jetty responds to plain HTTP. */
+    private static final String TLS_ALERT = "\025\003";
 
     private final boolean peerAnswers;
 
@@ -64,6 +72,14 @@ public final class PeerFailure extends Exception {
         return new PeerFailure(wordsFor(failure, address), false, failure);
     }
 
+    /** Without a bundle, only the JVM's truststore vouches for a peer. */
+    static PeerFailure of(IOException failure, URI address, boolean hasBundle) {
+        String advice = failure instanceof SSLHandshakeException && !hasBundle
+                ? ". Unless the JVM trusts its certificate, set omnipaxos.transport.ssl-bundle to a bundle that does"
+                : "";
+        return new PeerFailure(wordsFor(failure, address) + advice, false, failure);
+    }
+
     private static String wordsFor(IOException failure, URI address) {
         if (failure instanceof ConnectTimeoutException) {
             return "no connection in time: " + address;
@@ -93,6 +109,9 @@ public final class PeerFailure extends Exception {
         }
         if (failure instanceof SocketException) {
             return "connection lost (" + failure.getMessage() + "): " + address;
+        }
+        if (String.valueOf(failure.getMessage()).contains(TLS_ALERT)) {
+            return USE_HTTPS + ": " + address;
         }
         return "invalid HTTP response (" + failure.getMessage() + "): " + address;
     }

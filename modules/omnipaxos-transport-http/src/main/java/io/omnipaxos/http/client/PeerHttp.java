@@ -16,10 +16,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
@@ -49,6 +51,9 @@ final class PeerHttp implements AutoCloseable {
             .setMaxLineLength(8 * 1024)
             .setMaxHeaderCount(100)
             .build();
+
+    /** How Tomcat, nginx and Go servers respond to plain HTTP on a TLS port. */
+    private static final Pattern NEEDS_TLS = Pattern.compile("requires TLS|HTTPS (port|server)");
 
     private final HttpTransportSettings settings;
     private final @Nullable MessageSigner signer;
@@ -194,7 +199,7 @@ final class PeerHttp implements AutoCloseable {
             open.close(CloseMode.IMMEDIATE);
             throw running.isLate() || failure instanceof SocketTimeoutException
                     ? PeerFailure.timedOut(limit, address)
-                    : PeerFailure.of(failure, address);
+                    : PeerFailure.of(failure, address, tls != null);
         } finally {
             running.end();
         }
@@ -342,7 +347,7 @@ final class PeerHttp implements AutoCloseable {
     private static PeerFailure refusal(Answer answer, URI address) {
         String detail = answer.contentType.startsWith(Problem.CONTENT_TYPE) ? Problem.detailOf(answer.body) : null;
         if (detail == null) {
-            return PeerFailure.unreachable(answer.status + ": " + likelyCause(answer.status) + ": " + address);
+            return PeerFailure.unreachable(answer.status + ": " + likelyCause(answer) + ": " + address);
         }
         String words = answer.status + ": " + detail;
         return answer.status == 400 || answer.status == 413
@@ -351,8 +356,14 @@ final class PeerHttp implements AutoCloseable {
     }
 
     /** Explains an error response that does not come from a node, which would have sent problem details. */
-    private static String likelyCause(int status) {
-        return switch (status) {
+    private static String likelyCause(Answer answer) {
+        if (answer.status == 400
+                && NEEDS_TLS
+                        .matcher(new String(answer.body, StandardCharsets.ISO_8859_1))
+                        .find()) {
+            return PeerFailure.USE_HTTPS;
+        }
+        return switch (answer.status) {
             case 502, 503, 504 -> "a proxy cannot reach the node, or its web server is unavailable; check that it runs";
             case 413 -> "a proxy or web server limits the request size; allow transport.max-message-size there";
             case 429 -> "a proxy or web server limits the request rate; exempt transport.path there";

@@ -2,6 +2,7 @@ package io.omnipaxos.http.client;
 
 import io.omnipaxos.http.protocol.Batch;
 import io.omnipaxos.http.protocol.Lane;
+import io.omnipaxos.http.protocol.MessageSize;
 import io.omnipaxos.http.settings.HttpTransportSettings;
 import io.omnipaxos.http.support.DaemonThreads;
 import io.omnipaxos.message.Envelope;
@@ -40,6 +41,9 @@ public final class PeerLink {
     private static final Duration QUIET = Duration.ofMinutes(1);
     private static final int MOST_WARNINGS = 8;
     private static final Pattern WITHOUT_ANSWER = Pattern.compile("timed out|(no )?connection|no route");
+
+    private static final String BUSY_PORT =
+            ". If that node runs, and this is its application's port, all request threads may be busy: set omnipaxos.transport.port";
 
     private final HttpTransportSettings settings;
     private final long peer;
@@ -225,9 +229,15 @@ public final class PeerLink {
             Thread.currentThread().interrupt();
         }
         List<Envelope> waiting = new ArrayList<>(queue(lane).take(fitting));
-        if (lane == Lane.HEARTBEAT && waiting.isEmpty()) {
-            // The peer may have no reason to ask on the log lane.
-            waiting.addAll(queue(Lane.LOG).take(fitting / 4));
+        if (lane == Lane.HEARTBEAT) {
+            // The peer may have no reason to ask on the log lane, and a heartbeat may be waiting at each of its
+            // requests.
+            long left = fitting
+                    - waiting.stream()
+                            .mapToLong(envelope -> MessageSize.of(envelope.message()))
+                            .sum();
+            waiting.addAll(
+                    queue(Lane.LOG).take(Math.min(left, fitting / 4), waiting.isEmpty() ? Long.MAX_VALUE : left));
         }
         return waiting;
     }
@@ -320,7 +330,9 @@ public final class PeerLink {
                 boolean mayWarn = mayWarn(failure.words());
                 endToBeLogged = mayWarn || (!first && endToBeLogged);
                 if (mayWarn) {
-                    logger.warn("Node {} cannot reach node {}: {}", settings.pid(), label.get(), failure.words());
+                    String advice = wasReachable && failure.words().startsWith("timed out") ? BUSY_PORT : "";
+                    logger.warn(
+                            "Node {} cannot reach node {}: {}{}", settings.pid(), label.get(), failure.words(), advice);
                 }
             }
         }

@@ -197,6 +197,20 @@ class FaultyPeerTest {
         assertThatItRecovers();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "This combination of host and port requires TLS.",
+                "The plain HTTP request was sent to HTTPS port"
+            })
+    void aPortThatRequiresTlsIsNamedWithTheFix(String body) throws Exception {
+        answer(aResponse().withStatus(400).withBody(body));
+
+        assertThat(failure())
+                .contains("requires TLS", "https://", "omnipaxos.transport.ssl-bundle")
+                .doesNotContain("context path");
+    }
+
     /** Runs alone, because the senders of other tests have the same thread name. */
     @Test
     @ResourceLock("threads and log")

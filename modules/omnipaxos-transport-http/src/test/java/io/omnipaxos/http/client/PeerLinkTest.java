@@ -9,6 +9,7 @@ import io.omnipaxos.http.protocol.Batch;
 import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.ReplicationMessage.Accepted;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,34 @@ class PeerLinkTest {
     @AfterEach
     void end() {
         watch.shutdownNow();
+    }
+
+    @Test
+    void aPeerThatIsNotReachedGetsLogMessagesBesideHeartbeatsAsFarAsTheyFit() {
+        link.failed(Lane.HEARTBEAT, PeerFailure.unreachable("no address of node 2 is known"));
+        Envelope heartbeat = Nodes.heartbeat(1, 2, 1);
+        Envelope fetch = Nodes.envelope(1, 2, Nodes.fetch(1));
+        Envelope large = Nodes.entries(1, 2, 8, Nodes.MAX_BYTES - 1000);
+        Batch request = batch(Nodes.heartbeat(2, 1, 1));
+
+        link.offer(fetch);
+        assertThat(link.exchange(request, Lane.HEARTBEAT, () -> link.offer(heartbeat)))
+                .containsExactly(heartbeat, fetch);
+        link.offer(large);
+        assertThat(link.exchange(request, Lane.HEARTBEAT, () -> link.offer(heartbeat)))
+                .containsExactly(heartbeat);
+        assertThat(link.exchange(request, Lane.HEARTBEAT, () -> {})).containsExactly(large);
+    }
+
+    @Test
+    void theFirstWarningAboutAPeerThatStopsRespondingNamesTheDedicatedPort() {
+        link.answered(Lane.HEARTBEAT, "boot", 1);
+        link.failed(Lane.HEARTBEAT, PeerFailure.timedOut(Duration.ofMillis(250), URI.create("http://two.example")));
+
+        assertThat(output.text().lines().filter(line -> line.contains("cannot reach")))
+                .singleElement()
+                .asString()
+                .contains("omnipaxos.transport.port");
     }
 
     @Test

@@ -145,7 +145,7 @@ class PeerServerTlsTest {
             assertRefused(one, "TLS failed (");
         }
         try (HttpTransport one = one(PeerSecurity.sharedSecret("a secret, and the JVM's own certificates"))) {
-            assertRefused(one, "TLS failed (");
+            assertRefused(one, "TLS failed (", "set omnipaxos.transport.ssl-bundle");
         }
         assertThat(inboxOfTwo.received).isEmpty();
     }
