@@ -66,10 +66,13 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
     /** The nodes whose disks have stored the restart wait of an extended lease. */
     private final Set<Long> extendedBefore = new HashSet<>();
 
+    /** The processes that expect further pauses, and therefore lead with an extended lease. */
+    private final Set<Long> paused = new HashSet<>();
+
     private final Map<Long, Integer> revocations = new HashMap<>();
     private Duration allowedStandstill = HANDOVER;
     private Duration workedAt = Duration.ZERO;
-    private Duration fencedAt = Duration.ofDays(-1);
+    private Duration extendedAt = Duration.ofDays(-1);
     private Duration preferredStruckAt = Duration.ZERO;
     private Duration callsMayFailUntil = Duration.ZERO;
     private boolean handoverRequested;
@@ -88,6 +91,7 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
                 settings,
                 settings.election(),
                 process -> {
+                    paused.remove(process.pid());
                     applications.put(process.pid(), new BystanderApplication(process, this, random.split(), size));
                     return applications.get(process.pid());
                 },
@@ -150,6 +154,9 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
                 runsOf(victim).forEach(run -> run.mustKeepToken = survives && isExtended(run));
                 fail(victim, ActionKind.PAUSE);
                 pass(length);
+                if (length.compareTo(timeouts(0.5)) > 0 && length.compareTo(timeouts(7.2)) < 0) {
+                    paused.add(victim);
+                }
             }
             case ISOLATION -> {
                 fail(victim, ActionKind.ISOLATE);
@@ -212,7 +219,8 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
     /** The stall is too short to end a lease or a call, so nobody is exempt. */
     private void stallFollowers(long leader, List<Long> followers) {
         Duration length = timeouts(random.nextDouble(1, 7));
-        if (longJobs > 0 && followers.stream().filter(extendedBefore::contains).count() < size / 2) {
+        if ((longJobs > 0 || paused.contains(leader))
+                && followers.stream().filter(extendedBefore::contains).count() < size / 2) {
             // A follower must store the longer restart wait before it grants its first extended lease.
             victims.add(leader);
             allowedStandstill = length.plus(FAILOVER);
@@ -288,6 +296,7 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
 
     private void check(long pid) {
         BystanderApplication application = applications.get(pid);
+        extendedAt = paused.contains(pid) && application.leads() ? simulation.now() : extendedAt;
         boolean bystander = !victims.contains(pid);
         if (bystander) {
             require(application.holdsLock(), "node " + pid + " loses its lock");
@@ -302,7 +311,7 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
             if (!run.over && ((bystander && !run.admitted.isIntact()) || (run.mustKeepToken && run.hasLostToken()))) {
                 require(false, "node " + pid + " loses a " + run.job + " run");
             }
-            fencedAt = run.job == Job.FENCED ? simulation.now() : fencedAt;
+            extendedAt = run.job == Job.FENCED ? simulation.now() : extendedAt;
             finishedRuns += run.over ? 1 : 0;
         }
         application.runs.removeIf(run -> run.over);
@@ -330,7 +339,7 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
             workedAt = now;
             return;
         }
-        boolean extended = workedAt.minus(fencedAt).compareTo(timeouts(5.5)) < 0;
+        boolean extended = workedAt.minus(extendedAt).compareTo(timeouts(5.5)) < 0;
         Duration allowed = extended && allowedStandstill.equals(FAILOVER) ? FAILOVER_IN_A_LONG_RUN : allowedStandstill;
         if (now.minus(workedAt).compareTo(allowed) > 0) {
             require(false, "the leader's work stands still for more than " + allowed.toMillis() + " ms");

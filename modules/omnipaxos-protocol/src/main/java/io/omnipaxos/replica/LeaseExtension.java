@@ -10,7 +10,7 @@ import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The longer grants that the leader of one ballot asks for while long work depends on its token. They are a second lease with
+ * The longer grants that the leader of one ballot asks for while long work depends on its token, or its process pauses. They are a second lease with
  * its own write quorum, towards which only the responses to extended heartbeats count.
  *
  * <p>A sole member revokes its leadership before any other node can become a member. If its storage cannot pass to another process

@@ -366,7 +366,11 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         }
         sessions.tick();
         changes.tick(now);
-        workload.tick(now, appends.oldest(), reads.oldest());
+        workload.tick(
+                now,
+                appends.oldest(),
+                reads.oldest(),
+                view.configuration().nodes().size() > 1);
         refreshWorkload();
         membership.tick(announcements.recentReports());
         membershipWarning.tick(membership.advice());

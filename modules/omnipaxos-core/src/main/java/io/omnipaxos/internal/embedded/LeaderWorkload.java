@@ -21,6 +21,7 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
     private final ClusterLeadership leadership;
     private final Timings timings;
     private final boolean allowsUnlimitedLease;
+    private final ProcessPauses pauses;
 
     private long token;
     private boolean needsExtendedLease;
@@ -47,6 +48,7 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
         this.leadership = node.leadership();
         NodeOptions options = NodeOptions.of(node.host());
         this.timings = options.timings(node.settings());
+        this.pauses = new ProcessPauses(node.settings().pid(), timings);
         this.allowsUnlimitedLease = options.maxLease().equals(Timings.UNLIMITED);
     }
 
@@ -80,7 +82,8 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
      * Stops the age of running work while the same append or read has been the oldest for a whole tick. Otherwise a lost quorum or a
      * stalled disk would turn a short run into a long one, whose extended lease then delays the failover.
      */
-    void tick(long nowNanos, long append, long read) {
+    void tick(long nowNanos, long append, long read, boolean hasPeers) {
+        pauses.tick(nowNanos, hasPeers && leadership.eligibility().hasStarted());
         if ((append != 0 && append == oldestAppend) || (read != 0 && read == oldestRead)) {
             leadership.local().awaitedWork().forEach(work -> work.excludeFromAge(progressNanos, nowNanos));
         } else {
@@ -100,10 +103,12 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
                 && leadership.local().isHandingOver();
         boolean before = needsExtendedLease;
         needsExtendedLease = timings.extendedLease() > 0
-                && leadership
-                        .local()
-                        .awaitedWork()
-                        .anyMatch(work -> draining || work.needsExtendedLease(token, nowNanos));
+                && (pauses.areExpected(nowNanos)
+                        || (!leadership.admissions().isEmpty()
+                                && leadership
+                                        .local()
+                                        .awaitedWork()
+                                        .anyMatch(work -> draining || work.needsExtendedLease(token, nowNanos))));
         return needsExtendedLease && !before;
     }
 

@@ -106,6 +106,10 @@ public final class PendingReads {
 
     /** Returns the deadline of the oldest open read, which identifies it, or 0 if there is none. */
     public synchronized long oldest() {
+        if (answered.isEmpty() && unanswered.isEmpty()) {
+            // The usual case, which is asked for with every tick.
+            return 0;
+        }
         return Stream.concat(
                         answered.values().stream(), unanswered.values().stream().map(question -> question.reads))
                 .flatMap(List::stream)

@@ -69,6 +69,11 @@ public final class Eligibility {
         stepsAside = aside;
     }
 
+    /** Returns whether the node is a candidate whose application is ready. */
+    public boolean hasStarted() {
+        return candidate && !application.isStarting();
+    }
+
     public boolean stepsAside() {
         return stepsAside;
     }

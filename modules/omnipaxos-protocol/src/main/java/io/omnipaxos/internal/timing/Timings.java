@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>So a follower keeps its names, locks and calls while it waits for a silent leader and then elects another. The default session is the
  * shortest that allows the full grace. A shorter session shortens the grace and the extended lease instead.
  *
- * @param extendedLease what a leader requests while long work depends on its token, or 0 if it never extends its lease. A node also
+ * @param extendedLease what a leader requests while long work depends on its token or its process pauses, or 0 if it never extends its lease. A node also
  *     never lowers its stored restart wait below this value, so that only the first extension on a disk needs a write
  * @param grace for how long the followers of such a leader wait for it, or 0
  * @param renewAfter the age at which a session is renewed with the next tick

@@ -1,0 +1,68 @@
+package io.omnipaxos.internal.embedded;
+
+import io.omnipaxos.internal.timing.Timings;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Predicts from late ticks whether this process will pause for longer than an ordinary lease. Followers watch too, so that a
+ * failover does not move the problem to the next node. Used on the loop.
+ */
+final class ProcessPauses {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+
+    /** The part of the lease that a pause must take. The next pause may be somewhat longer. */
+    private static final double NEAR_MISS = 0.6;
+
+    /** In election timeouts: for how long after the start only pauses beyond the lease count, because cold code is slow. */
+    private static final int WARM_UP = 20;
+
+    private static final long AFTER_ONE = TimeUnit.MINUTES.toNanos(1);
+    private static final long AFTER_SEVERAL = TimeUnit.MINUTES.toNanos(10);
+
+    private final long pid;
+    private final Timings timings;
+    private long tickNanos;
+    private long warmAtNanos = Long.MAX_VALUE;
+    private long repeatedUntilNanos = Long.MIN_VALUE;
+    private long expectedUntilNanos = Long.MIN_VALUE;
+
+    ProcessPauses(long pid, Timings timings) {
+        this.pid = pid;
+        this.timings = timings;
+    }
+
+    /** @param watching false while the application starts or stops, and on a node that has no successor */
+    void tick(long nowNanos, boolean watching) {
+        long gap = nowNanos - tickNanos;
+        tickNanos = nowNanos;
+        if (!watching) {
+            warmAtNanos = Long.MAX_VALUE;
+        } else if (warmAtNanos == Long.MAX_VALUE) {
+            warmAtNanos = nowNanos + WARM_UP * timings.electionTimeout();
+        } else if (gap > timings.lease() * (nowNanos < warmAtNanos ? 1 : NEAR_MISS) && gap < timings.grace()) {
+            paused(nowNanos, gap);
+        }
+    }
+
+    private void paused(long nowNanos, long gap) {
+        if (expectedUntilNanos == Long.MIN_VALUE) {
+            LOG.warn(
+                    "Node {} was paused for about {} ms, and its lease is {} ms. While pauses recur, it leads with a lease of {} ms, so"
+                            + " a failover takes longer. Give the process more CPU or memory, select a collector with shorter pauses,"
+                            + " or raise omnipaxos.election-tick-timeout",
+                    pid,
+                    TimeUnit.NANOSECONDS.toMillis(gap),
+                    TimeUnit.NANOSECONDS.toMillis(timings.lease()),
+                    TimeUnit.NANOSECONDS.toMillis(timings.extendedLease()));
+        }
+        expectedUntilNanos = nowNanos + (nowNanos < repeatedUntilNanos ? AFTER_SEVERAL : AFTER_ONE);
+        repeatedUntilNanos = nowNanos + AFTER_SEVERAL;
+    }
+
+    boolean areExpected(long nowNanos) {
+        return nowNanos < expectedUntilNanos;
+    }
+}
