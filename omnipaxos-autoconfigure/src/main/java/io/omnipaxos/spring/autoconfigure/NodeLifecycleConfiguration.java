@@ -172,6 +172,13 @@ class NodeLifecycleConfiguration {
     }
 
     @Bean
+    @Conditional(PropertyCondition.EmbeddedMode.class)
+    ReadmissionWait omniPaxosReadmissionWait(
+            RestartableNode omniPaxosNode, DerivedSettings omniPaxosDerivedSettings, ApplicationContext context) {
+        return new ReadmissionWait(omniPaxosNode, omniPaxosDerivedSettings.electionTimeout(), context);
+    }
+
+    @Bean
     NodeLiveness omniPaxosNodeLiveness(ApplicationContext context) {
         return new NodeLiveness(context);
     }

@@ -50,7 +50,7 @@ final class ClusterAdvice {
                 ? "The state is restored. A leader is elected when "
                         + replica.configuration().quorums().read() + " of the nodes "
                         + replica.configuration().nodes() + " have it: start the others with an empty storage. "
-                : "Start the missing nodes, and check their volumes and the network. ";
+                : "Start the missing nodes, and check their volumes and the network. A StatefulSet starts them at once only with podManagementPolicy Parallel. ";
         if (identity == null && survivorId == null) {
             boolean replaced = replica.phase() == ReplicaStatus.Phase.LEARNING
                     && replica.configuration().contains(pid);
@@ -59,7 +59,9 @@ final class ClusterAdvice {
                             : "In a new cluster, this is normal until the other nodes have started. Otherwise, check their volumes and the network. ")
                     + "If all data is lost, start the nodes with omnipaxos.recovery.restore-from";
         }
-        String recover = "restart this node with omnipaxos.recovery.survivor=" + survivorId;
+        String recover =
+                "accept the loss of writes that only the other nodes have, and restart this node with omnipaxos.recovery.survivor="
+                        + survivorId;
         if (survivorId == null || replica.phase() == ReplicaStatus.Phase.LEARNING) {
             return first
                     + "If the quorum is lost permanently, set omnipaxos.recovery.survivor as advised by a node that kept its storage. If there is none, "

@@ -19,6 +19,20 @@ class OmniPaxosSyncHealthIndicatorTests {
     private final RestartableNode node = mock(RestartableNode.class);
     private final OmniPaxosSyncHealthIndicator indicator = new OmniPaxosSyncHealthIndicator(node);
 
+    @ParameterizedTest
+    @CsvSource({
+        "unknown host: a,UNKNOWN",
+        "timed out: a,UNKNOWN",
+        "503: a proxy cannot reach the node,UNKNOWN",
+        "401: the signature does not match,OUT_OF_SERVICE",
+        "403: this node belongs to the cluster b,OUT_OF_SERVICE",
+        "429: too many requests,OUT_OF_SERVICE",
+        "TLS failed (PKIX),OUT_OF_SERVICE"
+    })
+    void theFirstNodeIsNotReadyIfALaterOneRefusesIt(String error, String expected) {
+        assertThat(health(leaderless(1, "", error))).isEqualTo(expected);
+    }
+
     @Test
     void isOutOfServiceUntilTheNodeHasCaughtUpAndStaysReadyWithoutALeader() {
         assertThat(health(TestStatus.following(2))).isEqualTo("OUT_OF_SERVICE");
@@ -45,6 +59,10 @@ class OmniPaxosSyncHealthIndicatorTests {
     }
 
     private static NodeStatus leaderless(long pid, String reachable) {
+        return leaderless(pid, reachable, "connection refused");
+    }
+
+    private static NodeStatus leaderless(long pid, String reachable, String error) {
         NodeStatus status = Mockito.spy(TestStatus.leaderless(Duration.ZERO, false));
         given(status.pid()).willReturn(pid);
         given(status.peers())
@@ -52,8 +70,7 @@ class OmniPaxosSyncHealthIndicatorTests {
                         .filter(peer -> peer != pid)
                         .map(peer -> {
                             boolean up = reachable.contains(peer.toString());
-                            return new NodeStatus.PeerStatus(
-                                    peer, up, null, null, null, null, up ? null : "connection refused");
+                            return new NodeStatus.PeerStatus(peer, up, null, null, null, null, up ? null : error);
                         })
                         .toList());
         return status;
