@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.validation;
 
+import io.omnipaxos.internal.members.PeerPatternProperties;
 import java.lang.reflect.RecordComponent;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class KnownProperties {
     /** Reads the names from the components of a properties record. */
     public KnownProperties(Class<? extends Record> root) {
         addProperties("", root);
+        addProperties("", PeerPatternProperties.class);
     }
 
     /**

@@ -24,7 +24,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * Finds and reports known properties that Spring Boot ignores because of their prefix or separators.
  *
  * <p>Most cause only a warning, because the application may read them itself. Startup fails if {@code mode=database},
- * {@code peers} or {@code join} is nested below {@code spring}, {@code server}, {@code management}, {@code logging} or
+ * {@code peers}, {@code cluster-size} or {@code join} is nested below {@code spring}, {@code server}, {@code management}, {@code logging} or
  * {@code omnipaxos}, and the node would run alone without {@code omnipaxos.single-node=true}. A property is not
  * reported if a placeholder uses it, if the correct property has the same value, or if it is one of Spring Boot's own.
  */
@@ -111,7 +111,7 @@ public final class MisplacedProperties {
     private static boolean formsCluster(String name, String value) {
         return name.equals("omnipaxos.mode")
                 ? value.equalsIgnoreCase("database")
-                : (name.equals("omnipaxos.join") || name.startsWith("omnipaxos.peers")) && !value.isEmpty();
+                : name.matches("omnipaxos\\.(join|cluster-size|peer.*)") && !value.isEmpty();
     }
 
     /** Returns the settings that end with a known name, in order of precedence. */

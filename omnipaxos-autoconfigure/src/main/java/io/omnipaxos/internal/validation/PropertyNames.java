@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.validation;
 
+import io.omnipaxos.internal.members.PeerPatternProperties;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
@@ -44,7 +45,8 @@ public final class PropertyNames {
             group = inner;
             name += "." + unknown.getElement(index, Form.DASHED);
         }
-        return "below " + name + " there are " + String.join(", ", names(group));
+        String pattern = group == root ? ", " + String.join(", ", names(PeerPatternProperties.class)) : "";
+        return "below " + name + " there are " + String.join(", ", names(group)) + pattern;
     }
 
     public static List<String> names(Class<?> group) {

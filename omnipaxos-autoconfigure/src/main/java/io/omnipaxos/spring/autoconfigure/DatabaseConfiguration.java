@@ -48,6 +48,8 @@ class DatabaseConfiguration {
             "pid",
             "pid-from-hostname",
             "peers",
+            "cluster-size",
+            "peer-url-pattern",
             "join",
             "single-node",
             "configuration-id",

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.members.Pod;
 import io.omnipaxos.internal.validation.MisplacedProperties;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
@@ -12,6 +13,7 @@ import io.omnipaxos.spring.validation.PeerAddressChecks;
 import io.omnipaxos.spring.validation.PortChecks;
 import io.omnipaxos.spring.validation.ShutdownBudget;
 import io.omnipaxos.spring.validation.SingleNodeChecks;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -57,6 +59,7 @@ final class DeploymentChecks {
                                 ? PortChecks.fault(transport.port(), transport.address(), context.getEnvironment())
                                 : Optional.<StartupFault>empty(),
                         isAlone ? MemberChecks.misspeltPeer(context.getEnvironment()) : Optional.<StartupFault>empty(),
+                        copiedPeersFault(settings),
                         isHttp ? PeerAddressChecks.fault(security, connectionDetails) : Optional.<StartupFault>empty())
                 .flatMap(Optional::stream)
                 .toList();
@@ -73,6 +76,21 @@ final class DeploymentChecks {
         if (hasPeers) {
             PortChecks.warn(transport.port(), transport.address());
         }
+    }
+
+    /** Such a pod would pose as a member of the cluster from whose manifest it was copied. */
+    private static Optional<StartupFault> copiedPeersFault(DerivedSettings settings) {
+        String own = settings.members().get(settings.pid());
+        if (own == null || !settings.properties().pidFromHostname()) {
+            return Optional.empty();
+        }
+        return Pod.named(settings.hostName())
+                .filter(pod -> pod.isCopyOf(String.valueOf(URI.create(own).getHost())))
+                .map(
+                        pod -> new StartupFault(
+                                "This pod is " + pod.domainName()
+                                        + ", but its entry in omnipaxos.peers is a pod of another StatefulSet: " + own,
+                                "Correct omnipaxos.peers, or replace it with omnipaxos.cluster-size, which derives the peers from this pod's name."));
     }
 
     private static StartupFault portFault() {

@@ -1,6 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.members.DerivedProperties;
+import io.omnipaxos.internal.members.PatternNames;
+import io.omnipaxos.internal.members.PeerPatternProperties;
 import io.omnipaxos.internal.validation.MisplacedProperties;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.binding.BoundValues;
@@ -20,6 +23,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -29,7 +33,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @AutoConfiguration
 @EnableConfigurationProperties(OmniPaxosProperties.class)
-@RegisterReflectionForBinding(OmniPaxosProperties.class)
+@RegisterReflectionForBinding({OmniPaxosProperties.class, PeerPatternProperties.class})
 @Import({
     LeaderOnlyConfiguration.class,
     CallbackConfiguration.class,
@@ -68,8 +72,16 @@ public final class OmniPaxosAutoConfiguration {
         return new BoundValues(environment);
     }
 
+    /** As early. */
     @Bean
-    DerivedSettings omniPaxosDerivedSettings(OmniPaxosProperties properties, Environment environment) {
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static PatternNames omniPaxosPatternNames() {
+        return new PatternNames();
+    }
+
+    @Bean
+    DerivedSettings omniPaxosDerivedSettings(OmniPaxosProperties properties, ConfigurableEnvironment environment) {
+        DerivedProperties.verify(environment);
         new MisplacedProperties(environment, OmniPaxosProperties.class).warn();
         return new DerivedSettings(properties);
     }

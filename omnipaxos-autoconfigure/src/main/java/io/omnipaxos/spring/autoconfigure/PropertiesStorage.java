@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.members.DerivedProperties;
+import io.omnipaxos.internal.members.PodStorage;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.OmniPaxosStartupException;
@@ -58,6 +60,10 @@ final class PropertiesStorage {
                         directory);
             } else {
                 LOGGER.info("Node {} has its files in {}", node.pid(), directory);
+            }
+            String derivedId = DerivedProperties.clusterId(cluster.context().getEnvironment());
+            if (derivedId != null) {
+                PodStorage.recordId(directory, derivedId);
             }
             Storage storage = FileStorage.open(files);
             cluster.checkOwner(directory, node.clusterId());

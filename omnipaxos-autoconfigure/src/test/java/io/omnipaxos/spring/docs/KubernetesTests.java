@@ -15,18 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.convert.DurationStyle;
@@ -38,51 +34,40 @@ import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The objects for Kubernetes fit each other, and each pod's node accepts what it is given. */
+/** The objects for Kubernetes fit each other, with the production overlay. The module kubernetes-tests runs them. */
 class KubernetesTests {
 
-    private static final Path FILE = Path.of("..", "docs", "operations", "kubernetes.yml");
+    private static final Path OPERATIONS = Path.of("..", "docs", "operations");
 
     private static final List<JsonNode> OBJECTS = new ArrayList<>();
     private static JsonNode set;
     private static JsonNode pod;
     private static JsonNode container;
+    private static Map<String, String> variables;
 
     @BeforeAll
     static void read() throws IOException {
-        new Yaml()
-                .loadAll(Files.readString(FILE))
-                .forEach(object -> OBJECTS.add(JsonMapper.shared().valueToTree(object)));
+        for (String file : List.of("kubernetes.yml", "kubernetes-policies.yml", "kubernetes-production.yml")) {
+            new Yaml()
+                    .loadAll(Files.readString(OPERATIONS.resolve(file)))
+                    .forEach(object -> OBJECTS.add(JsonMapper.shared().valueToTree(object)));
+        }
+        Manifest production = Manifest.of("kubernetes-production.yml");
         set = object("StatefulSet", "app");
-        pod = set.at("/spec/template/spec");
-        container = pod.at("/containers/0");
-    }
-
-    static IntStream ordinals() {
-        return IntStream.range(0, set.at("/spec/replicas").asInt());
-    }
-
-    @ParameterizedTest
-    @MethodSource("ordinals")
-    void theNodeOfEachPodAcceptsItsVariables(int ordinal) {
-        NodeOnHost node = node(ordinal);
-
-        assertThat(node.pid()).isEqualTo(ordinal + 1L);
-        assertThat(node.members()).hasSize(3).containsEntry(node.pid(), peerUrl(ordinal));
-        assertThat(node.properties().advertisedUrl()).isEqualTo("http://app-" + ordinal + ".app-peers:" + port("http"));
-        assertThat(node.properties().transport().sharedSecret()).isNotBlank();
+        pod = production.spec();
+        container = production.application();
+        variables = production.variables();
     }
 
     @Test
-    void thePeersAreThePodsUnderTheirLastingNames() {
-        assertThat(node(0).members().values())
-                .containsExactlyElementsOf(
-                        ordinals().mapToObj(KubernetesTests::peerUrl).toList());
+    void everyReplicaIsAMember() {
+        assertThat(variables)
+                .containsEntry("OMNIPAXOS_CLUSTERSIZE", set.at("/spec/replicas").asString());
     }
 
     @Test
     void noVariableIsMisspelt() throws IOException {
-        assertThat(Variables.unknown(variables(0).keySet())).isEmpty();
+        assertThat(Variables.unknown(variables.keySet())).isEmpty();
         assertThat(Variables.unknown(Set.of("OMNIPAXOS_PID", "OMNIPAXOS_PIDD"))).containsExactly("OMNIPAXOS_PIDD");
     }
 
@@ -116,19 +101,13 @@ class KubernetesTests {
         assertThat(service.path("publishNotReadyAddresses").asBoolean()).isTrue();
     }
 
-    /** With Parallel, Kubernetes deletes the newest outdated pod without looking at those with lower numbers. */
-    @Test
-    void anUpdateStopsAPodOnlyWhileAllOthersAreReady() {
-        assertThat(set.at("/spec/podManagementPolicy").asString()).isEqualTo("OrderedReady");
-    }
-
     /** CoreDNS caches for 30 s as kubeadm sets it up, and the JVM may ask just before the end of these. */
     @Test
     void anUpdateGoesOnOnlyWhenFailedLookupsAreForgotten() throws IOException {
         // The JDK's own java.security sets this property, and so hides the system property
         // sun.net.inetaddr.negative.ttl.
         Matcher option = Pattern.compile("-Djava\\.security\\.properties=(/\\S+)/(\\S+)")
-                .matcher(variables(0).get("JAVA_TOOL_OPTIONS"));
+                .matcher(variables.get("JAVA_TOOL_OPTIONS"));
         assertThat(option.find()).isTrue();
         JsonNode mount = container.at("/volumeMounts/2");
         JsonNode volume = pod.at("/volumes/1");
@@ -148,22 +127,22 @@ class KubernetesTests {
     /** A service mesh routes only the ports that a Service declares. */
     @Test
     void theHeadlessServiceDeclaresTheAdvertisedPort() {
-        int advertised = URI.create(node(0).properties().advertisedUrl()).getPort();
-
-        assertThat(object("Service", "app-peers").at("/spec/ports").findValuesAsString("port"))
-                .contains(String.valueOf(advertised));
+        assertThat(OBJECTS.stream()
+                        .filter(object ->
+                                object.at("/metadata/name").asString("").equals("app-peers"))
+                        .flatMap(service -> service.findValuesAsString("port").stream()))
+                .contains(String.valueOf(port("http")));
     }
 
     @Test
     void thePortsAgree() {
         JsonNode peers = object("Service", "app-peers").at("/spec/ports/0");
 
-        assertThat(node(0).properties().transport().port()).isEqualTo(port("peers"));
         assertThat(peers.path("port").asInt()).isEqualTo(port("peers"));
-        assertThat(peers.path("targetPort").asString()).isEqualTo("peers");
+
         assertThat(object("Service", "app").at("/spec/ports/0/targetPort").asString())
                 .isEqualTo("http");
-        assertThat(variables(0)).containsEntry("MANAGEMENT_SERVER_PORT", String.valueOf(port("management")));
+        assertThat(variables).containsEntry("MANAGEMENT_SERVER_PORT", String.valueOf(port("management")));
         assertThat(object("NetworkPolicy", "app").at("/spec/ingress").findValuesAsString("port"))
                 .containsExactly("http", "peers");
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
@@ -175,21 +154,13 @@ class KubernetesTests {
 
     @Test
     void thereIsTimeToHandOverAndToEnd() {
-        Duration phase = DurationStyle.detectAndParse(variables(0).get("SPRING_LIFECYCLE_TIMEOUTPERSHUTDOWNPHASE"));
+        Duration phase = DurationStyle.detectAndParse(variables.get("SPRING_LIFECYCLE_TIMEOUTPERSHUTDOWNPHASE"));
 
-        assertThat(node(0).handover()).isLessThanOrEqualTo(phase);
+        assertThat(NodeOnHost.bind(Variables.into(new StandardEnvironment(), variables), "app-0")
+                        .handover())
+                .isLessThanOrEqualTo(phase);
         assertThat(Duration.ofSeconds(pod.path("terminationGracePeriodSeconds").asLong()))
                 .isGreaterThan(phase.multipliedBy(3));
-    }
-
-    @Test
-    void whatANodePromisedIsOnItsVolume() {
-        JsonNode mount = container.at("/volumeMounts/0");
-
-        assertThat(mount.path("name").asString())
-                .isEqualTo(set.at("/spec/volumeClaimTemplates/0/metadata/name").asString());
-        assertThat(node(0).storageDirectory())
-                .startsWithRaw(Path.of(mount.path("mountPath").asString()));
     }
 
     @Test
@@ -211,11 +182,11 @@ class KubernetesTests {
     @Test
     void theProbesAreGoodWithoutALeaderAndTheEndpointTakesActions() throws Exception {
         List<Integer> absent = FreePorts.find(2);
-        StandardServletEnvironment environment = Variables.into(new StandardServletEnvironment(), variables(0));
+        StandardServletEnvironment environment = Variables.into(new StandardServletEnvironment(), variables);
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
                 .environment(environment)
                 .run(
-                        "--omnipaxos.pid-from-hostname=false",
+                        "--omnipaxos.cluster-size=",
                         "--omnipaxos.pid=1",
                         "--omnipaxos.peers.2=http://127.0.0.1:" + absent.get(0),
                         "--omnipaxos.peers.3=http://127.0.0.1:" + absent.get(1),
@@ -269,39 +240,6 @@ class KubernetesTests {
             }
         }
         throw new AssertionError("the container has no port " + name);
-    }
-
-    private static String peerUrl(int ordinal) {
-        return "http://" + podName(ordinal) + "." + set.at("/spec/serviceName").asString() + ":" + port("peers");
-    }
-
-    private static String podName(int ordinal) {
-        return set.at("/metadata/name").asString() + "-" + ordinal;
-    }
-
-    private static NodeOnHost node(int ordinal) {
-        return NodeOnHost.bind(Variables.into(new StandardEnvironment(), variables(ordinal)), podName(ordinal));
-    }
-
-    /** As Kubernetes would fill them in. A key of a secret that is optional is not there. */
-    private static Map<String, String> variables(int ordinal) {
-        Map<String, String> variables = new LinkedHashMap<>();
-        for (JsonNode variable : container.path("env")) {
-            JsonNode source = variable.path("valueFrom");
-            String name = variable.path("name").asString();
-            if (source.has("fieldRef")) {
-                assertThat(source.at("/fieldRef/fieldPath").asString()).isEqualTo("metadata.name");
-                variables.put(name, podName(ordinal));
-            } else if (!source.has("secretKeyRef")) {
-                variables.put(name, variable.path("value").asString().replace("$(POD_NAME)", podName(ordinal)));
-            } else if (!source.at("/secretKeyRef/optional").asBoolean(false)) {
-                variables.put(
-                        name,
-                        "a long random text of "
-                                + source.at("/secretKeyRef/name").asString());
-            }
-        }
-        return variables;
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A pod specification in the manual.
@@ -23,7 +24,7 @@ record Manifest(Path file, JsonNode template, List<String> claims) {
 
     private static final Pattern BLOCK = Pattern.compile("```ya?ml\\R(.*?)```", Pattern.DOTALL);
 
-    /** Finds them in all YAML files, and in the YAML blocks of all pages. */
+    /** Finds them in all YAML files, and in the YAML blocks of all pages. The overlay's patch is applied to its base. */
     static List<Manifest> all() throws IOException {
         List<Manifest> manifests = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("..", "docs"))) {
@@ -38,11 +39,36 @@ record Manifest(Path file, JsonNode template, List<String> claims) {
                     .results()
                     .forEach(block -> read(page.file(), block.group(1), manifests));
         }
+        Manifest base = named(manifests, "kubernetes.yml");
+        Manifest patch = named(manifests, "kubernetes-production.yml");
+        manifests.set(
+                manifests.indexOf(patch), new Manifest(patch.file, merge(base.template, patch.template), patch.claims));
         return manifests;
     }
 
+    /** Applies a patch as kustomize does, which merges these lists by their elements' names. */
+    private static JsonNode merge(JsonNode base, JsonNode patch) {
+        if (base instanceof ObjectNode object) {
+            ObjectNode merged = object.deepCopy();
+            patch.properties()
+                    .forEach(field -> merged.set(field.getKey(), merge(base.path(field.getKey()), field.getValue())));
+            return merged;
+        }
+        if (base.isArray()) {
+            Map<JsonNode, JsonNode> byName = new LinkedHashMap<>();
+            Stream.concat(base.valueStream(), patch.valueStream())
+                    .forEach(element -> byName.merge(element.path("name"), element, Manifest::merge));
+            return JsonMapper.shared().createArrayNode().addAll(byName.values());
+        }
+        return patch;
+    }
+
     static Manifest of(String fileName) throws IOException {
-        return all().stream()
+        return named(all(), fileName);
+    }
+
+    private static Manifest named(List<Manifest> manifests, String fileName) {
+        return manifests.stream()
                 .filter(manifest -> manifest.file.endsWith(fileName))
                 .findFirst()
                 .orElseThrow();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Every pod in the manual meets the restricted level of Kubernetes' Pod Security Standards, which includes the baseline.
+ * Every production pod in the manual meets the restricted level of Kubernetes' Pod Security Standards, which includes the baseline.
  * Where the standard allows a list of SELinux types or sysctls, the manifests use none.
  *
  * @see <a href="https://kubernetes.io/docs/concepts/security/pod-security-standards/">Pod Security Standards</a>
@@ -34,12 +34,14 @@ class PodSecurityTests {
             "secret");
 
     static List<Manifest> manifests() throws IOException {
-        return Manifest.all();
+        return Manifest.all().stream()
+                .filter(manifest -> !manifest.file().endsWith("kubernetes.yml"))
+                .toList();
     }
 
     @Test
     void findsBothManifests() throws IOException {
-        assertThat(manifests()).map(Manifest::toString).contains("deployment.yml", "kubernetes.yml");
+        assertThat(manifests()).map(Manifest::toString).contains("deployment.yml", "kubernetes-production.yml");
     }
 
     @ParameterizedTest
@@ -115,7 +117,9 @@ class PodSecurityTests {
 
         assertThat(manifest.isWritable("/tmp")).as("/tmp is writable").isTrue();
         if (!"database".equals(variables.get("OMNIPAXOS_MODE"))) {
-            assertThat(variables.get("OMNIPAXOS_STORAGE_DIRECTORY")).matches(manifest::isWritable, "is writable");
+            assertThat(manifest.isWritable("/var/lib/omnipaxos"))
+                    .as("the volume is writable")
+                    .isTrue();
         }
     }
 }

@@ -104,7 +104,7 @@ class SecuredPodTests {
 
     @Test
     void thePodsOfTheStatefulSetPassTheirProbesAndElectALeader() throws Exception {
-        Manifest manifest = Manifest.of("kubernetes.yml");
+        Manifest manifest = Manifest.of("kubernetes-production.yml");
         List<Integer> ports = FreePorts.find(3);
 
         // As with OrderedReady, each pod is ready before the next one starts.
@@ -112,7 +112,7 @@ class SecuredPodTests {
             Path storage = volumes.resolve("data-app-" + (pid - 1));
             ConfigurableApplicationContext pod = start(
                     manifest,
-                    "--omnipaxos.pid-from-hostname=false",
+                    "--omnipaxos.cluster-size=",
                     "--omnipaxos.pid=" + pid,
                     "--omnipaxos.peers.1=http://127.0.0.1:" + ports.get(0),
                     "--omnipaxos.peers.2=http://127.0.0.1:" + ports.get(1),

@@ -391,6 +391,8 @@ public final class TestCluster implements AutoCloseable {
             all.put("omnipaxos.mode", "embedded");
             all.put("omnipaxos.pid", pid);
             all.put("omnipaxos.pid-from-hostname", false);
+            all.put("omnipaxos.cluster-size", "");
+            all.put("omnipaxos.peer-url-pattern", "");
             return all.entrySet().stream()
                     .map(property -> "--" + property.getKey() + "=" + property.getValue())
                     .toList();
