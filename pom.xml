@@ -748,6 +748,14 @@
         </profile>
 
         <profile>
+            <!-- Tests against a Kubernetes control plane, which need Linux and the programs that .ci/run installs. -->
+            <id>kubernetes</id>
+            <modules>
+                <module>integration-tests/kubernetes</module>
+            </modules>
+        </profile>
+
+        <profile>
             <!-- Runs tests only in the modules whose artifact ids match this pattern, and merely builds their dependencies. -->
             <id>selected-modules</id>
             <activation>

@@ -2,12 +2,13 @@
 # Installs the programs that the stages need.
 
 # What tests need: the Redis that they start is linked against OpenSSL 3, nodes are paused with kill, and pages are shown in
-# a browser. The long tests of database mode start their own PostgreSQL, MariaDB and PgBouncer.
+# a browser. The long tests of database mode start their own PostgreSQL, MariaDB and PgBouncer, and the Kubernetes tests create networks.
 install_needs() {
   local packages=() as_root=()
   command -v javac >/dev/null || [ -n "${JAVA_HOME:-}" ] || packages+=(openjdk-17-jdk-headless)
   [ ! -x /sbin/ldconfig ] || /sbin/ldconfig -p | grep 'libssl\.so\.3' >/dev/null || packages+=(openssl)
   type -P kill >/dev/null || packages+=(procps)
+  type -P ip >/dev/null || packages+=(iproute2)
   [ -n "$(type -P chromium chromium-browser google-chrome)" ] || packages+=(chromium)
   compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || packages+=(postgresql)
   [ -x /usr/sbin/mariadbd ] || packages+=(mariadb-server-core mariadb-client-core)
