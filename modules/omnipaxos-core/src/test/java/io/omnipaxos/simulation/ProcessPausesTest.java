@@ -17,7 +17,7 @@ class ProcessPausesTest {
 
     @BeforeEach
     void start() {
-        simulation.startAll().run(timeouts(4));
+        simulation.startAll().run(timeouts(24));
     }
 
     @Test
@@ -34,11 +34,8 @@ class ProcessPausesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"20, 200, false", "20, 380, true", "0, 380, false", "0, 600, true", "20, 3000, true", "20, 4000, false"
-    })
-    void onlyAPauseThatThreatensTheLeaseAndThatAnExtensionCoversCounts(long afterSeconds, long millis, boolean counts) {
-        simulation.run(Duration.ofSeconds(afterSeconds));
-
+    @CsvSource({"200, false", "380, true", "3000, true", "4000, false"})
+    void onlyAPauseThatThreatensTheLeaseAndThatAnExtensionCoversCounts(long millis, boolean counts) {
         pauseEachNode(millis);
 
         assertThat(isExtended()).isEqualTo(counts);
@@ -60,6 +57,17 @@ class ProcessPausesTest {
         cluster.perform(ActionKind.CRASH, Clusters.leader(simulation).pid());
         assertThat(simulation.runUntil(() -> !simulation.leaders().isEmpty(), timeouts(20)))
                 .isLessThan(timeouts(1.3));
+    }
+
+    @Test
+    void theFirstPauseAfterTheStartDoesNotCount() {
+        simulation.nodes().forEach(node -> cluster.perform(ActionKind.CRASH, node.pid()));
+        simulation.startAll().run(timeouts(4));
+
+        pauseEachNode(380);
+        assertThat(isExtended()).isFalse();
+        pauseEachNode(380);
+        assertThat(isExtended()).isTrue();
     }
 
     private void pauseEachNode(long millis) {

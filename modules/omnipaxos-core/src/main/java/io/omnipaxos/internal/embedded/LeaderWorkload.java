@@ -83,7 +83,9 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
      * stalled disk would turn a short run into a long one, whose extended lease then delays the failover.
      */
     void tick(long nowNanos, long append, long read, boolean hasPeers) {
-        pauses.tick(nowNanos, hasPeers && leadership.eligibility().hasStarted());
+        if (hasPeers) {
+            pauses.tick(nowNanos, leadership.eligibility().hasStarted());
+        }
         if ((append != 0 && append == oldestAppend) || (read != 0 && read == oldestRead)) {
             leadership.local().awaitedWork().forEach(work -> work.excludeFromAge(progressNanos, nowNanos));
         } else {

@@ -16,7 +16,7 @@ final class ProcessPauses {
     /** The part of the lease that a pause must take. The next pause may be somewhat longer. */
     private static final double NEAR_MISS = 0.6;
 
-    /** In election timeouts: for how long after the start only pauses beyond the lease count, because cold code is slow. */
+    /** In election timeouts: for how long a started application still runs code for the first time. */
     private static final int WARM_UP = 20;
 
     private static final long AFTER_ONE = TimeUnit.MINUTES.toNanos(1);
@@ -24,7 +24,8 @@ final class ProcessPauses {
 
     private final long pid;
     private final Timings timings;
-    private long tickNanos;
+    private long tickNanos = Long.MAX_VALUE;
+    private boolean excusedOne;
     private long warmAtNanos = Long.MAX_VALUE;
     private long repeatedUntilNanos = Long.MIN_VALUE;
     private long expectedUntilNanos = Long.MIN_VALUE;
@@ -34,15 +35,20 @@ final class ProcessPauses {
         this.timings = timings;
     }
 
-    /** @param watching false while the application starts or stops, and on a node that has no successor */
-    void tick(long nowNanos, boolean watching) {
-        long gap = nowNanos - tickNanos;
+    /** Ignores the first pause of the warm-up, because a healthy process can have one. A process that lacks CPU has several. */
+    void tick(long nowNanos, boolean started) {
+        long previous = tickNanos;
         tickNanos = nowNanos;
-        if (!watching) {
-            warmAtNanos = Long.MAX_VALUE;
-        } else if (warmAtNanos == Long.MAX_VALUE) {
+        if (started && warmAtNanos == Long.MAX_VALUE) {
             warmAtNanos = nowNanos + WARM_UP * timings.electionTimeout();
-        } else if (gap > timings.lease() * (nowNanos < warmAtNanos ? 1 : NEAR_MISS) && gap < timings.grace()) {
+        }
+        long gap = nowNanos - Math.min(previous, nowNanos);
+        if (gap <= timings.lease() * NEAR_MISS || gap >= timings.grace()) {
+            return;
+        }
+        if (nowNanos < warmAtNanos && !excusedOne) {
+            excusedOne = true;
+        } else {
             paused(nowNanos, gap);
         }
     }
