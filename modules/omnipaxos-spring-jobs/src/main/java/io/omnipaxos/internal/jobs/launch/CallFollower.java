@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.launch;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.jobs.runtime.RunCall;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.spring.guard.CallObserver;
@@ -16,7 +17,6 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
-import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -39,10 +39,9 @@ public final class CallFollower {
 
     /** Advises the bean's proxies, and returns whether one of them submits the method to an executor. */
     public static boolean follow(Method method, Object bean) {
-        boolean reactive = KotlinDetector.isSuspendingFunction(method)
-                || method.getReturnType().getName().matches("reactor\\.core\\..*|org\\.reactivestreams\\.Publisher");
-        if (reactive
-                && REACTOR_PRESENT
+        Execution execution = Execution.of(AopProxyUtils.ultimateTargetClass(bean), method);
+if ((execution.isPublisher() || execution == Execution.SUSPENDING)
+&& REACTOR_PRESENT
                 && bean instanceof Advised proxy
                 && !proxy.isFrozen()
                 && proxy.indexOf(SUBSCRIBE) < 0) {
