@@ -32,9 +32,10 @@ final class ControlPlane {
     private ControlPlane() {
         writeCredentials();
         start("etcd", "--data-dir=etcd --unsafe-no-fsync");
-        client = new KubernetesClientBuilder()
-                .withConfig(Config.fromKubeconfig(Machine.read(KUBECONFIG)))
-                .build();
+        Config config = Config.fromKubeconfig(Machine.read(KUBECONFIG));
+        // The client would repeat a refused eviction until the budget allows it.
+        config.setRequestRetryBackoffLimit(0);
+        client = new KubernetesClientBuilder().withConfig(config).build();
         startApiServer();
         NODES.forEach(this::addNode);
         startControllers(false);

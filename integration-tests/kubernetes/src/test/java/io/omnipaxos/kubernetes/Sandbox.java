@@ -51,6 +51,8 @@ final class Sandbox implements AutoCloseable {
     ChildProcess start(String image, Map<String, String> variables, Map<String, Path> mounts) {
         StringBuilder script =
                 new StringBuilder("hostname " + hostName + "; mount --bind etc /etc; mount -t tmpfs none /var/lib; ");
+        // A node refuses to store its files below the temporary directory, where the repository may be.
+        script.append("mkdir /var/lib/work; mount --bind . /var/lib/work; cd /var/lib/work; ");
         mounts.forEach((target, source) ->
                 script.append("mkdir -p '%1$s' '%2$s'; mount --bind '%1$s' '%2$s'; ".formatted(source, target)));
         ProcessBuilder command = new ProcessBuilder(

@@ -15,9 +15,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 
 /**
  * The result of a {@link PeerPattern}. It precedes the other sources, so that an empty value hides nothing, and it holds no property
@@ -25,10 +29,12 @@ import org.springframework.core.env.MapPropertySource;
  */
 public final class DerivedProperties extends MapPropertySource {
 
-    private static final String NAME = "omnipaxosPeerPattern";
+    /** Also names a singleton, because libraries that decrypt properties replace the sources with wrappers. */
+    static final String NAME = "omnipaxosPeerPattern";
 
     private final ConfigurableEnvironment environment;
     private @Nullable RuntimeException failure;
+    private @Nullable PodStorage storage;
 
     private DerivedProperties(ConfigurableEnvironment environment) {
         super(NAME, new LinkedHashMap<>());
@@ -37,10 +43,11 @@ public final class DerivedProperties extends MapPropertySource {
 
     /** Does nothing unless an enabled, embedded node uses a pattern. */
     static void addTo(
-            ConfigurableEnvironment environment,
+            ConfigurableApplicationContext context,
             Supplier<String> hostNames,
             Function<String, Optional<Pod>> pods,
             Path volume) {
+        ConfigurableEnvironment environment = context.getEnvironment();
         environment.getPropertySources().remove(NAME);
         DerivedProperties properties = new DerivedProperties(environment);
         try {
@@ -54,30 +61,61 @@ public final class DerivedProperties extends MapPropertySource {
             properties.failure = invalid;
         }
         environment.getPropertySources().addFirst(properties);
+        context.getBeanFactory().registerSingleton(NAME, properties);
     }
 
-    /** Fails if a pattern has not yielded the members, because the node would then lead alone. */
-    public static void verify(ConfigurableEnvironment environment) {
-        if (environment.getPropertySources().get(NAME) instanceof DerivedProperties derived) {
-            if (derived.failure != null) {
-                throw derived.failure;
-            }
+    /** Fails if a pattern has not yielded the members, because the node would then lead alone, or if it hides a later property. */
+    public static void verify(ApplicationContext context) {
+        DerivedProperties derived = in(context);
+        if (derived != null && derived.failure != null) {
+            throw derived.failure;
+        }
+        if (!(context.getEnvironment() instanceof ConfigurableEnvironment environment)) {
+            return;
+        }
+        if (derived != null) {
+            derived.checkHidesNothing();
         } else if (new DerivedProperties(environment).isWanted()) {
-            throw new OmniPaxosStartupException(
-                    List.of(
-                            new StartupFault(
-                                    CLUSTER_SIZE
-                                            + " was not known when SpringApplication prepared this context, so no peers were derived from it",
-                                    "Set it in the application's configuration file or environment instead of a @PropertySource, or list omnipaxos.peers.")));
+            throw tooLate(CLUSTER_SIZE, "no peers were derived from it");
         }
     }
 
-    /** Returns the cluster id if it comes from the name of a pod. */
-    public static @Nullable String clusterId(Environment environment) {
-        return environment instanceof ConfigurableEnvironment configurable
-                        && configurable.getPropertySources().get(NAME) instanceof DerivedProperties derived
-                ? (String) derived.getProperty(PodStorage.CLUSTER_ID)
-                : null;
+    /** Returns null unless the node is a pod with a pattern. */
+    public static @Nullable PodStorage storage(ApplicationContext context) {
+        DerivedProperties derived = in(context);
+        return derived == null ? null : derived.storage;
+    }
+
+    private static @Nullable DerivedProperties in(ApplicationContext context) {
+        return context.containsLocalBean(NAME) ? context.getBean(NAME, DerivedProperties.class) : null;
+    }
+
+    private void checkHidesNothing() {
+        MutablePropertySources others = new MutablePropertySources();
+        environment.getPropertySources().stream()
+                .filter(other -> !other.getName().equals(NAME)
+                        && !ConfigurationPropertySources.isAttachedConfigurationPropertySource(other))
+                .forEach(others::addLast);
+        DerivedProperties visible = new DerivedProperties(new AbstractEnvironment(others) {});
+        ConfigurationPropertySources.attach(visible.environment);
+        source.forEach((name, value) -> {
+            String late = visible.written(name);
+            if (late != null && !late.equals(value)) {
+                throw tooLate(name, "it was derived as " + value);
+            }
+        });
+    }
+
+    private static OmniPaxosStartupException tooLate(String name, String consequence) {
+        return new OmniPaxosStartupException(
+                List.of(
+                        new StartupFault(
+                                name + " was not known when SpringApplication prepared this context, so " + consequence,
+                                "Set it in the application's configuration file or environment instead of a @PropertySource, or list omnipaxos.peers.")));
+    }
+
+    void setStorage(PodStorage ofPod) {
+        storage = ofPod;
     }
 
     private boolean isWanted() {

@@ -59,22 +59,27 @@ final class PeerPattern {
         if (pid > size && !changes) {
             throw refusal(
                     "This is node " + pid + ", but " + CLUSTER_SIZE + " is " + size,
-                    "Run only " + size + " nodes. To add members, raise " + CLUSTER_SIZE
+                    "Run only " + size
+                            + " nodes. If the hosts are numbered from 1, as with ordinals.start, use {pid} in "
+                            + URL_PATTERN + ". To add members, raise " + CLUSTER_SIZE
                             + " and omnipaxos.configuration-id on all nodes.");
         }
         derivePeers(pattern, size);
         // Not with the first configuration, whose bootstrap would then wait for all members instead of a quorum.
         properties.setDefault("omnipaxos.reconfigure-from-peers", changes);
         properties.setDefault("omnipaxos.single-node", size == 1);
-        if (written == null && pod != null) {
-            deriveAdvertisedUrl(pod.domainName());
+        deriveAdvertisedUrl(
+                written == null && pod != null
+                        ? pod.domainName()
+                        : pattern.url(pid).getHost());
+        if (pod != null) {
             List<URI> peers = LongStream.rangeClosed(1, size)
                     .filter(peer -> peer != pid)
                     .mapToObj(pattern::url)
                     .toList();
-            new PodStorage(properties, pid).derive(pod, volume, peers);
-        } else {
-            deriveAdvertisedUrl(pattern.url(pid).getHost());
+            PodStorage storage = new PodStorage(properties, pod, pid, changes ? 0 : size);
+            properties.setStorage(storage);
+            storage.derive(volume, peers);
         }
     }
 
@@ -103,7 +108,7 @@ final class PeerPattern {
                     CLUSTER_SIZE + " is set, but host '" + hostName
                             + "' is not a pod of a StatefulSet with a serviceName",
                     "Set " + URL_PATTERN
-                            + ", as in http://app-{pid}:7400. For the pods of a Deployment, use omnipaxos.mode=database.");
+                            + ", as in http://app-{pid}:7400. With hostNetwork, also set omnipaxos.pid. For a Deployment, use omnipaxos.mode=database, and in a test @AutoConfigureTestLeadership.");
         }
         String scheme = properties.written("omnipaxos.transport.ssl-bundle") == null ? "http" : "https";
         return new UrlPattern(scheme + "://" + pod.statefulSet() + "-{ordinal}." + pod.service() + ":"

@@ -11,8 +11,8 @@ final class PeerPatternInitializer implements ApplicationContextInitializer<Conf
 
     @Override
     public void initialize(ConfigurableApplicationContext context) {
-        BeanDefinitionRegistryPostProcessor derivation = registry -> DerivedProperties.addTo(
-                context.getEnvironment(), PodName::hostName, Pod::named, Path.of("/var/lib/omnipaxos"));
+        BeanDefinitionRegistryPostProcessor derivation = registry ->
+                DerivedProperties.addTo(context, PodName::hostName, Pod::named, Path.of("/var/lib/omnipaxos"));
         context.addBeanFactoryPostProcessor(derivation);
     }
 }

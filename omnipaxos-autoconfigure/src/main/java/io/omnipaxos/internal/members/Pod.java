@@ -51,7 +51,7 @@ public record Pod(String statefulSet, String service, String namespace, String d
 
     /**
      * Returns whether a host is this pod's counterpart in another namespace, or in a StatefulSet whose name has a prefix or suffix more
-     * or less. A service for each pod is not mistaken for that.
+     * or less. A service or an alias for each pod is not mistaken for that.
      */
     public boolean isCopyOf(String host) {
         Matcher other = POD_HOST.matcher(host);
@@ -60,9 +60,14 @@ public record Pod(String statefulSet, String service, String namespace, String d
                 || !domainName.startsWith(statefulSet + other.group(2) + ".")) {
             return false;
         }
-        String otherSet = other.group(1);
-        return otherSet.equals(statefulSet)
-                ? other.group(4) != null && !other.group(4).equals(namespace)
-                : statefulSet.contains(otherSet) || otherSet.contains(statefulSet);
+        boolean sameSet = other.group(1).equals(statefulSet);
+        if (other.group(4) != null) {
+            return !sameSet || !other.group(4).equals(namespace);
+        }
+        return !sameSet && isVariant(other.group(1), statefulSet) && isVariant(other.group(3), service);
+    }
+
+    private static boolean isVariant(String one, String other) {
+        return one.contains(other) || other.contains(one);
     }
 }

@@ -23,7 +23,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -80,9 +79,9 @@ public final class OmniPaxosAutoConfiguration {
     }
 
     @Bean
-    DerivedSettings omniPaxosDerivedSettings(OmniPaxosProperties properties, ConfigurableEnvironment environment) {
-        DerivedProperties.verify(environment);
-        new MisplacedProperties(environment, OmniPaxosProperties.class).warn();
+    DerivedSettings omniPaxosDerivedSettings(OmniPaxosProperties properties, ApplicationContext context) {
+        DerivedProperties.verify(context);
+        new MisplacedProperties(context.getEnvironment(), OmniPaxosProperties.class).warn();
         return new DerivedSettings(properties);
     }
 

@@ -61,11 +61,9 @@ final class PropertiesStorage {
             } else {
                 LOGGER.info("Node {} has its files in {}", node.pid(), directory);
             }
-            String derivedId = DerivedProperties.clusterId(cluster.context().getEnvironment());
-            if (derivedId != null) {
-                PodStorage.recordId(directory, derivedId);
-            }
-            Storage storage = FileStorage.open(files);
+            PodStorage pod = DerivedProperties.storage(cluster.context());
+            Storage storage =
+                    pod == null ? FileStorage.open(files) : pod.open(directory, () -> FileStorage.open(files));
             cluster.checkOwner(directory, node.clusterId());
             return storage;
         };

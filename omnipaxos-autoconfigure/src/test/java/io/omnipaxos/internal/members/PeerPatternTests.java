@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.effect.Membership;
+import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.storage.Storage;
+import io.omnipaxos.storage.file.FileStorage;
+import io.omnipaxos.storage.file.FileStorageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.CompositePropertySource;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.mock.env.MockEnvironment;
 
 class PeerPatternTests {
@@ -31,6 +43,8 @@ class PeerPatternTests {
 
     @TempDir
     private Path directory;
+
+    private GenericApplicationContext context;
 
     @Test
     void aPodNeedsOnlyTheSize() {
@@ -128,11 +142,67 @@ class PeerPatternTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"storage.type=redis", "cluster-id=orders"})
+    @ValueSource(
+            strings = {
+                "storage.type=redis",
+                "cluster-id=orders",
+                "transport.ssl-bundle=peers",
+                "transport.shared-secret="
+            })
     void derivesNoClusterIdWith(String property) {
         assertThat(derive("app-1", "cluster-size=3 " + property))
                 .contains("pid=2")
                 .noneMatch(derived -> derived.startsWith("cluster-id"));
+    }
+
+    @Test
+    void aPodKeepsItsIdAndVolumeWithAPatternOfItsOwn() {
+        assertThat(derive("app-1", "cluster-size=1 peer-url-pattern=http://app-{pid}.app-peers:7400"))
+                .contains("pid=1", "cluster-id=app-shop", "storage.directory=" + directory.resolve("omnipaxos"));
+    }
+
+    @Test
+    void aSingleNodeWithTheDefaultIdGrowsOnlyIfThatIsSet() {
+        Path data = directory.resolve("omnipaxos");
+        Supplier<Storage> opener = () -> FileStorage.open(FileStorageSettings.of(data, "omnipaxos", 2));
+        try (Storage storage = opener.get()) {
+            storage.write(
+                    WriteBatch.membership(Membership.ofNewStorage(ClusterConfiguration.majority(1, List.of(2L)), 2)));
+        }
+
+        derive("app-1", "cluster-size=3");
+        assertThatExceptionOfType(OmniPaxosStartupException.class)
+                .isThrownBy(() -> DerivedProperties.storage(context).open(data, opener));
+
+        derive("app-1", "cluster-size=3 cluster-id=omnipaxos");
+        try (Storage storage = DerivedProperties.storage(context).open(data, opener)) {
+            assertThat(storage.state().membership()).isNotNull();
+        }
+    }
+
+    @Test
+    void aDerivedValueHidesNoPropertyThatIsAddedLater() {
+        derive("app-1", "cluster-size=3");
+        context.getEnvironment()
+                .getPropertySources()
+                .addLast(new MapPropertySource("late", Map.of("omnipaxos.cluster-id", "billing")));
+
+        assertThatExceptionOfType(OmniPaxosStartupException.class)
+                .isThrownBy(() -> DerivedProperties.verify(context))
+                .withMessageContaining("omnipaxos.cluster-id");
+    }
+
+    @Test
+    void theSourceMayBeReplacedByAWrapper() {
+        derive("app-1", "cluster-size=3");
+        MutablePropertySources sources = context.getEnvironment().getPropertySources();
+        CompositePropertySource wrapper = new CompositePropertySource(DerivedProperties.NAME);
+        wrapper.addPropertySource(sources.get(DerivedProperties.NAME));
+        sources.replace(DerivedProperties.NAME, wrapper);
+
+        DerivedProperties.verify(context);
+
+        assertThat(DerivedProperties.storage(context)).isNotNull();
     }
 
     @Test
@@ -155,7 +225,9 @@ class PeerPatternTests {
         "app-eu-1.example.com, false",
         "node-1.internal, false",
         "app-node-2.internal, false",
-        "app-svc-1, false"
+        "app-svc-1, false",
+        "prod-app-1.internal, false",
+        "blue-1.blue.shop.svc, true"
     })
     void recognizesOnlyThePodOfACopiedManifest(String host, boolean copy) {
         assertThat(Pod.in(HOSTS, "app-1").orElseThrow().isCopyOf(host)).isEqualTo(copy);
@@ -208,10 +280,16 @@ class PeerPatternTests {
     }
 
     private List<String> derive(MockEnvironment environment, String host, String properties) {
+        // No request can be sent to this path, so no peer is asked for its id.
+        environment.setProperty("omnipaxos.transport.path", "/");
+        environment.setProperty("omnipaxos.transport.shared-secret", "a secret of this test alone");
         TestPropertyValues.of(Stream.of(properties.split(" +")).map("omnipaxos."::concat))
                 .applyTo(environment);
-        DerivedProperties.addTo(environment, () -> host, name -> Pod.in(HOSTS, name), directory);
-        DerivedProperties.verify(environment);
+        context = new GenericApplicationContext();
+        context.setEnvironment(environment);
+        DerivedProperties.addTo(context, () -> host, name -> Pod.in(HOSTS, name), directory);
+        context.refresh();
+        DerivedProperties.verify(context);
         return environment.getPropertySources().stream()
                 .flatMap(source -> source instanceof DerivedProperties derived
                         ? derived.getSource().entrySet().stream()

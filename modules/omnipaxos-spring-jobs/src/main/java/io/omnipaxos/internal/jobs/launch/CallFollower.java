@@ -40,8 +40,8 @@ public final class CallFollower {
     /** Advises the bean's proxies, and returns whether one of them submits the method to an executor. */
     public static boolean follow(Method method, Object bean) {
         Execution execution = Execution.of(AopProxyUtils.ultimateTargetClass(bean), method);
-if ((execution.isPublisher() || execution == Execution.SUSPENDING)
-&& REACTOR_PRESENT
+        if ((execution.isPublisher() || execution == Execution.SUSPENDING)
+                && REACTOR_PRESENT
                 && bean instanceof Advised proxy
                 && !proxy.isFrozen()
                 && proxy.indexOf(SUBSCRIBE) < 0) {
