@@ -16,7 +16,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -79,21 +79,23 @@ public final class JobTicker {
         /** In the order of their declaration, so that the same events lead to the same steps. */
         final Set<Job> members = new CopyOnWriteArraySet<>();
 
-        private @Nullable State last;
-
-        private record State(boolean leads, Optional<Leader> leader, long clusterToken) {}
+        // As of the last poll. They are not a record, whose equals is slow until it is compiled.
+        private boolean led;
+        private @Nullable Leader lastLeader;
+        private long lastToken = -1;
 
         PolledLeadership(Leadership leadership) {
             this.leadership = leadership;
         }
 
         void poll() {
-            State state = new State(
-                    QuietChecks.isLeader(leadership),
-                    leadership.leader(),
-                    environment.records().leaderToken());
-            if (!state.equals(last)) {
-                last = state;
+            boolean leads = QuietChecks.isLeader(leadership);
+            Leader leader = leadership.leader().orElse(null);
+            long token = environment.records().leaderToken();
+            if (leads != led || token != lastToken || !Objects.equals(leader, lastLeader)) {
+                led = leads;
+                lastLeader = leader;
+                lastToken = token;
                 members.forEach(JobTicker.this::wake);
             }
         }
