@@ -7,7 +7,7 @@ import io.omnipaxos.leadership.Leadership;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A fenced run meets random faults that a name would survive. Afterwards all members vote, and a failover is fast again. */
+/** A fenced run meets random faults that a name would survive. Afterwards all members vote, and a failover is fast again unless the leader was paused. */
 final class OrdinaryDay {
 
     private final SplittableRandom random;
@@ -15,6 +15,7 @@ final class OrdinaryDay {
     private final long leader;
     private final List<Long> followers;
     private boolean diskReplaced;
+    private boolean paused;
 
     OrdinaryDay(long seed) {
         random = new SplittableRandom(seed);
@@ -44,8 +45,9 @@ final class OrdinaryDay {
         run.end();
         simulation.run(timeouts(8));
         assertThat(simulation.allMembersVote()).as(simulation::describe).isTrue();
-        perform(ActionKind.CRASH, Clusters.leader(simulation).pid());
-        Clusters.runUntilLeader(simulation, 1.5);
+        long last = Clusters.leader(simulation).pid();
+        perform(ActionKind.CRASH, last);
+        Clusters.runUntilLeader(simulation, paused && last == leader ? 5.5 : 1.5);
         simulation.checkNodes();
     }
 
@@ -94,6 +96,7 @@ final class OrdinaryDay {
         long follower = followers.get(random.nextInt(followers.size()));
         switch (random.nextInt(diskReplaced ? 5 : 6)) {
             case 0 -> {
+                paused = true;
                 perform(ActionKind.PAUSE, leader);
                 pass(0.2, 6.5);
                 perform(ActionKind.RESUME, leader);

@@ -149,6 +149,7 @@ class BeanTableTests {
                 "OmniPaxosAutoConfiguration.omniPaxosForeignPeerVariables",
                 "OmniPaxosAutoConfiguration.omniPaxosOwnBeanDefinitions",
                 "OmniPaxosAutoConfiguration.omniPaxosBoundValues",
+                "OmniPaxosAutoConfiguration.omniPaxosPatternNames",
                 "OmniPaxosAutoConfiguration.omniPaxosDerivedSettings",
                 "OmniPaxosAutoConfiguration.omniPaxosNodeDirectory",
                 "OmniPaxosAutoConfiguration.omniPaxosServices",
@@ -205,6 +206,7 @@ class BeanTableTests {
                 "NodeConfiguration.omniPaxosLeadership",
                 "NodeConfiguration.omniPaxosReplicatedMaps",
                 "NodeLifecycleConfiguration.omniPaxosDeploymentChecks",
+                "NodeLifecycleConfiguration.omniPaxosReadmissionWait",
                 "NodeLifecycleConfiguration.omniPaxosNodeStart",
                 "NodeLifecycleConfiguration.omniPaxosNodeLiveness",
                 "NodeLifecycleConfiguration.omniPaxosNodeCandidacy",
@@ -321,7 +323,7 @@ class BeanTableTests {
         TABLE.put("DatabaseConfiguration.omniPaxosLogDatabase", EnumSet.of(Situation.DATABASE_MODE));
         TABLE.put("DatabaseConfiguration.omniPaxosNode", EnumSet.of(Situation.DATABASE_MODE));
         String embeddedOnly =
-                "(Transport|SharedPort|EmbeddedServer).*|Node.*[.]omniPaxos(Node|StorageFactory|DeploymentChecks)";
+                "(Transport|SharedPort|EmbeddedServer).*|Node.*[.]omniPaxos(Node|StorageFactory|DeploymentChecks|ReadmissionWait)";
         TABLE.replaceAll((bean, situations) ->
                 bean.matches(embeddedOnly) ? without(situations, Situation.DATABASE_MODE) : situations);
     }
@@ -400,6 +402,7 @@ class BeanTableTests {
                         "RunOnceConfiguration.omniPaxosRunOnceTasks",
                         "NodeLifecycleConfiguration.omniPaxosAdmissionEnd",
                         "NodeLifecycleConfiguration.omniPaxosDeploymentChecks",
+                        "NodeLifecycleConfiguration.omniPaxosReadmissionWait",
                         "NamesConfiguration.omniPaxosIdleNames",
                         "NamesConfiguration.omniPaxosPausedPollers",
                         "NamesConfiguration.omniPaxosPollerDrain",
@@ -419,6 +422,7 @@ class BeanTableTests {
                         "OmniPaxosAutoConfiguration.omniPaxosNodeDirectory",
                         "OmniPaxosAutoConfiguration.omniPaxosOwnBeanDefinitions",
                         "OmniPaxosAutoConfiguration.omniPaxosBoundValues",
+                        "OmniPaxosAutoConfiguration.omniPaxosPatternNames",
                         "LeaderClientConfiguration.omniPaxosLeaderAddress",
                         "OmniPaxosEndpointAutoConfiguration.omniPaxosActionFields",
                         "OmniPaxosEndpointAutoConfiguration.omniPaxosEndpointActionLog",

@@ -366,11 +366,10 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         }
         sessions.tick();
         changes.tick(now);
-        workload.tick(
-                now,
-                appends.oldest(),
-                reads.oldest(),
-                view.configuration().nodes().size() > 1);
+        workload.tick(now, appends.oldest(), reads.oldest());
+        if (view.configuration().nodes().size() > 1) {
+            workload.watchForPauses(now);
+        }
         refreshWorkload();
         membership.tick(announcements.recentReports());
         membershipWarning.tick(membership.advice());

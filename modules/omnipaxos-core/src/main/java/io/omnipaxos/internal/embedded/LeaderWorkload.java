@@ -82,10 +82,7 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
      * Stops the age of running work while the same append or read has been the oldest for a whole tick. Otherwise a lost quorum or a
      * stalled disk would turn a short run into a long one, whose extended lease then delays the failover.
      */
-    void tick(long nowNanos, long append, long read, boolean hasPeers) {
-        if (hasPeers) {
-            pauses.tick(nowNanos, leadership.eligibility().hasStarted());
-        }
+    void tick(long nowNanos, long append, long read) {
         if ((append != 0 && append == oldestAppend) || (read != 0 && read == oldestRead)) {
             leadership.local().awaitedWork().forEach(work -> work.excludeFromAge(progressNanos, nowNanos));
         } else {
@@ -93,6 +90,11 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
         }
         oldestAppend = append;
         oldestRead = read;
+    }
+
+    /** Called with each tick of a node that can have a successor. */
+    void watchForPauses(long nowNanos) {
+        pauses.tick(nowNanos, leadership.eligibility().hasStarted());
     }
 
     /** Looks at the running work, which is too expensive for each step. Returns whether it has begun to need an extended lease. */
