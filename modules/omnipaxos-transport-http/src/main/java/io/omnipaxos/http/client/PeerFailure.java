@@ -24,8 +24,8 @@ public final class PeerFailure extends Exception {
             "that port requires TLS; write https:// in the peers' URLs and set omnipaxos.transport.ssl-bundle,"
                     + " or give peers a port of their own with omnipaxos.transport.port";
 
-    /** The first bytes of the record with which Jetty responds to plain HTTP. */
-    private static final String TLS_ALERT = "\025\003";
+    /** The first bytes of the record with which Jetty responds to plain HTTP, as the parser quotes them. */
+    private static final String TLS_ALERT = "<[0x15][0x03]";
 
     private final boolean peerAnswers;
 

@@ -9,6 +9,7 @@ import io.omnipaxos.http.protocol.Batch;
 import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.ReplicationMessage.Accepted;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +52,15 @@ class PeerLinkTest {
         assertThat(link.exchange(request, Lane.HEARTBEAT, () -> link.offer(heartbeat)))
                 .containsExactly(heartbeat);
         assertThat(link.exchange(request, Lane.HEARTBEAT, () -> {})).containsExactly(large);
+    }
+
+    @Test
+    void aTlsAlertInsteadOfAResponseIsNamedWithTheFix() {
+        IOException alert =
+                new IOException("Invalid protocol version; error at offset 0: <[0x15][0x03][0x03][0x00][0x02][0x02]P>");
+        link.failed(Lane.HEARTBEAT, PeerFailure.of(alert, URI.create("http://two.example")));
+
+        assertThat(output.text()).contains("requires TLS", "omnipaxos.transport.ssl-bundle");
     }
 
     @Test
