@@ -54,7 +54,9 @@ final class PeerChecks {
                     "is missing, but this node joins a cluster; set omnipaxos.pid to a positive number that no member"
                             + " has");
         } else if (pid != null && pid < 1) {
-            reject("pid", "must be positive; write 1 or more");
+            reject(
+                    "pid",
+                    "must be positive; write 1 or more. If it is the ordinal of a pod, replace it with omnipaxos.pid-from-hostname=true");
         }
     }
 

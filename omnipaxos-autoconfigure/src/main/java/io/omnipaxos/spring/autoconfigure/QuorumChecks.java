@@ -66,7 +66,8 @@ final class QuorumChecks {
                     READ,
                     "and the write quorum of " + write + " may not overlap among " + nodes
                             + " nodes; read + write must be more than " + nodes + ": write at least "
-                            + (nodes - write + 1) + " in omnipaxos.flexible-quorum." + READ));
+                            + (nodes - write + 1) + " in omnipaxos.flexible-quorum." + READ
+                            + ", or remove omnipaxos.flexible-quorum for majorities"));
         }
         return Optional.empty();
     }

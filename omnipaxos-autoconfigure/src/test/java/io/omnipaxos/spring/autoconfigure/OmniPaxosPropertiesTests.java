@@ -235,6 +235,7 @@ class OmniPaxosPropertiesTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         pid=0                                     | pid                         | write 1 or more
+        pid=0                                     | pid                         | omnipaxos.pid-from-hostname
         peers.x=http://127.0.0.1:1                | peers.x                     | named by the pid of the peer
         peers.0=http://127.0.0.1:1                | peers.0                     | named by the pid of the peer
         peers.2=node-2:8080                       | peers.2                     | absolute http or https URL
@@ -411,7 +412,9 @@ class OmniPaxosPropertiesTests {
                         "omnipaxos.flexible-quorum.read-quorum-size=2",
                         "omnipaxos.flexible-quorum.write-quorum-size=2")
                 .run(context -> assertThat(analysis(context).getDescription())
-                        .contains("write at least 3 in omnipaxos.flexible-quorum.read-quorum-size"));
+                        .contains(
+                                "write at least 3 in omnipaxos.flexible-quorum.read-quorum-size",
+                                "remove omnipaxos.flexible-quorum"));
     }
 
     @Test

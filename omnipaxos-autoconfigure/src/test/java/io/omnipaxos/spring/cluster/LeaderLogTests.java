@@ -13,6 +13,7 @@ import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.directory.NodeInfo;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.node.RestartableNode;
 import java.io.IOException;
@@ -109,6 +110,38 @@ class LeaderLogTests {
                 ? "no leader"
                 : "leader " + change.leader().pid();
         return node + " sees " + who + ": " + change.reason();
+    }
+
+    @Test
+    void theFirstNodeOfANewClusterDoesNotAdviseARestore() {
+        start(1, 3, ports, "--omnipaxos.tick-interval=10ms");
+
+        await().atMost(PATIENCE)
+                .until(() -> !lines(Level.INFO, "Node 1 has no leader. In a new cluster")
+                        .isEmpty());
+
+        assertThat(lines(Level.WARN, "Node 1 has no leader")).isEmpty();
+        assertThat(lines(Level.INFO, "")).noneMatch(line -> line.contains("restore"));
+    }
+
+    @Test
+    void workThatWaitsForItsOwnResignationIsToldSo() {
+        ConfigurableApplicationContext one =
+                start(1, 2, ports, "--omnipaxos.election-tick-timeout=40", "--omnipaxos.handover.drain-timeout=50ms");
+        ConfigurableApplicationContext two =
+                start(2, 2, ports, "--omnipaxos.election-tick-timeout=40", "--omnipaxos.handover.drain-timeout=50ms");
+
+        await().atMost(PATIENCE).ignoreException(NotLeaderException.class).until(() -> {
+            Leadership leadership = (leads(one) ? one : two).getBean(Leadership.class);
+            boolean resigned = leadership.call(token -> leadership.resign().join());
+            Thread.interrupted();
+            return resigned;
+        });
+
+        assertThat(lines(Level.ERROR, "leader-only work did not end"))
+                .singleElement()
+                .asString()
+                .contains("must not wait for the result of resign()");
     }
 
     @Test

@@ -13,7 +13,31 @@ final class ClusterAdvice {
     static final String STORAGE_HANGS =
             "A write to the storage of this node does not complete. Check its volume; the node continues when the write returns";
 
+    private static final String FIRST_START =
+            "In a new cluster, this is normal until the other nodes have started. Otherwise, check their volumes and the network";
+
     private ClusterAdvice() {}
+
+    /** Returns what an empty node waits for if that is normal in a new cluster, and otherwise null. */
+    static @Nullable String ofFirstStart(long pid, ReplicaView view) {
+        ReplicaStatus replica = view.status();
+        Clearance clearance = view.clearance();
+        if (replica == null
+                || clearance == null
+                || replica.acceptedIndex() > 0
+                || view.node().clusterIdentity() != null) {
+            return null;
+        }
+        if (clearance.level() == Clearance.Level.DISCOVERING) {
+            return clearance.reason();
+        }
+        return clearance.reason() == null && !isReplaced(pid, replica) ? FIRST_START : null;
+    }
+
+    private static boolean isReplaced(long pid, ReplicaStatus replica) {
+        return replica.phase() == ReplicaStatus.Phase.LEARNING
+                && replica.configuration().contains(pid);
+    }
 
     /** @param membership what a pending membership change waits for, or null */
     static ClusterStatus status(
@@ -52,11 +76,9 @@ final class ClusterAdvice {
                         + replica.configuration().nodes() + " have it: start the others with an empty storage. "
                 : "Start the missing nodes, and check their volumes and the network. A StatefulSet starts them at once only with podManagementPolicy Parallel. ";
         if (identity == null && survivorId == null) {
-            boolean replaced = replica.phase() == ReplicaStatus.Phase.LEARNING
-                    && replica.configuration().contains(pid);
-            return (replaced
+            return (isReplaced(pid, replica)
                             ? first + "If no node has data, move the storage of all nodes aside. "
-                            : "In a new cluster, this is normal until the other nodes have started. Otherwise, check their volumes and the network. ")
+                            : FIRST_START + ". ")
                     + "If all data is lost, start the nodes with omnipaxos.recovery.restore-from";
         }
         String recover =

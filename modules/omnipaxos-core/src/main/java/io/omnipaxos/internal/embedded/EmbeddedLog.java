@@ -163,9 +163,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.syncWatch = new SyncWatch(applyTimeout);
         this.diskWatch = new LaggingDiskWatch(settings, view);
         this.conflicts = new PersistentMessage(settings.electionTicks(), this::reportConflict);
-        this.advice = new PersistentMessage(
-                (long) LEADERLESS_PATIENCE * settings.electionTicks(),
-                step -> LOG.warn("Node {} has no leader. {}", settings.pid(), step));
+        this.advice = new PersistentMessage((long) LEADERLESS_PATIENCE * settings.electionTicks(), this::reportAdvice);
         this.membershipWarning =
                 new PersistentMessage((long) LEADERLESS_PATIENCE * settings.electionTicks(), LOG::warn);
         this.storageWarning = new PersistentMessage(1, warning -> LOG.warn("Node {}: {}", settings.pid(), warning));
@@ -440,6 +438,15 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private void reportConflict(String conflict) {
         LOG.error("{}", conflict);
         view.node().happened(Kind.CONFIGURATION, conflict);
+    }
+
+    private void reportAdvice(String step) {
+        String normal = ClusterAdvice.ofFirstStart(settings.pid(), view);
+        if (normal == null) {
+            LOG.warn("Node {} has no leader. {}", settings.pid(), step);
+        } else {
+            LOG.info("Node {} has no leader. {}", settings.pid(), normal);
+        }
     }
 
     private void watchForLeader() {

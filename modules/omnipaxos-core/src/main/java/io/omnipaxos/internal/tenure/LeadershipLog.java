@@ -72,13 +72,17 @@ final class LeadershipLog {
                         "a callback is shutting the application down, so the handover does not wait for the revoked callbacks behind it"));
     }
 
-    void workIsLate(LeadershipContext context, List<String> interrupted) {
+    /** @param requestedByWork whether leader-only work has requested this handover */
+    void workIsLate(LeadershipContext context, List<String> interrupted, boolean requestedByWork) {
         String message = named("leader-only work did not end within " + text(context.drainTimeout()));
         context.events().accept(NodeEvent.Kind.HANDOVER, message + " and was interrupted: " + interrupted);
         logger.error(
-                "{}: leadership is given up anyway, and only the fencing token protects what that work still writes. Interrupted: {}",
+                "{}: leadership is given up anyway, and only the fencing token protects what that work still writes. Interrupted: {}{}",
                 message,
-                interrupted);
+                interrupted,
+                requestedByWork
+                        ? ". Leader-only work requested this handover. It must not wait for the result of resign() or transferTo(), because the handover waits for that work"
+                        : "");
     }
 
     void interruptedOnLoss(LeadershipContext context, List<String> interrupted) {

@@ -72,6 +72,9 @@ public final class LocalLeadership implements Leadership {
     /** The tenure that has begun and not ended, whether or not its lease holds. */
     private volatile @Nullable Tenure retained;
 
+    /** The latest handover that leader-only work has requested. */
+    private volatile CompletableFuture<Boolean> requestOfWork = CompletableFuture.completedFuture(false);
+
     private boolean suspended;
 
     /** The state that belongs to one start of the node. */
@@ -227,7 +230,7 @@ public final class LocalLeadership implements Leadership {
         List<String> interrupted = admissions.interruptRunning(running.ballot);
         if (!interrupted.isEmpty()) {
             running.late = true;
-            log.workIsLate(context, interrupted);
+            log.workIsLate(context, interrupted, !requestOfWork.isDone());
         }
     }
 
@@ -507,6 +510,9 @@ public final class LocalLeadership implements Leadership {
                 grantor.successorChosen(announced, successor);
             }
         });
+        if (findFencingToken().isPresent()) {
+            requestOfWork = given;
+        }
         grantor.expediteHandover();
         return given;
     }

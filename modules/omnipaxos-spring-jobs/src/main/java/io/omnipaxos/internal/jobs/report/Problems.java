@@ -57,13 +57,8 @@ final class Problems {
 
     /** @param detail a further sentence, or empty */
     static JobProblem of(Reason reason, Kind kind, String node, long since, long now, String detail) {
-        String text = text(reason, kind, node);
         return at(
-                new JobProblem(
-                        reason,
-                        Instant.ofEpochMilli(since),
-                        Duration.ZERO,
-                        detail.isEmpty() ? text : text + ". " + detail),
+                new JobProblem(reason, Instant.ofEpochMilli(since), Duration.ZERO, text(reason, kind, node, detail)),
                 now);
     }
 
@@ -93,7 +88,12 @@ final class Problems {
 
     /** @param node the label of the node that has the problem, if the reason has one */
     static String text(Reason reason, Kind kind, String node) {
-        String text = wording(reason, kind, node);
+        return text(reason, kind, node, "");
+    }
+
+    /** The detail is the actual error, so it precedes the advice for a cause that is only possible. */
+    private static String text(Reason reason, Kind kind, String node, String detail) {
+        String text = wording(reason, kind, node) + (detail.isEmpty() ? "" : ". " + detail);
         return kind != Kind.OTHER && OF_SICK_NODE.contains(reason) ? text + ". " + KeyedLog.STEP_ASIDE : text;
     }
 
