@@ -41,7 +41,7 @@ public record Pod(String statefulSet, String service, String namespace, String d
                 .map(name -> new Pod(name.group(1), name.group(3), name.group(4), name.group()));
     }
 
-    /** Differs between the StatefulSets of a Kubernetes cluster. It is stored, so it must never change. */
+    /** Differs between the StatefulSets of one namespace, and between copies in other namespaces. It is stored, so it must never change. */
     String clusterId() {
         String id = statefulSet + "-" + namespace;
         return id.length() <= MAX_CLUSTER_ID

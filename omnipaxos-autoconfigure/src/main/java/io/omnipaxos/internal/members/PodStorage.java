@@ -41,7 +41,7 @@ public final class PodStorage {
     private final long pid;
     private final int founders;
 
-    /** Null if empty pods cannot derive another one. */
+    /** Null if the id is configured, or if empty pods cannot derive another one. Then no second cluster can form. */
     private @Nullable String clusterId;
 
     /** @param founders how many members would create a cluster if they were empty, or 0 if they would only join one */
@@ -60,10 +60,10 @@ public final class PodStorage {
             return;
         }
         String configuredId = properties.written(CLUSTER_ID);
-        Path directory =
-                StorageDirectory.of(written, defaultDirectory(Objects.requireNonNullElse(configuredId, DEFAULT_ID)));
+        Path directory = StorageDirectory.of(
+                written, defaultDirectory(Objects.requireNonNullElse(configuredId, DEFAULT_ID), pid));
         if (written == null && !hasLog(directory)) {
-            directory = defaultDirectory(Objects.requireNonNullElseGet(configuredId, pod::clusterId));
+            directory = defaultDirectory(Objects.requireNonNullElseGet(configuredId, pod::clusterId), pid);
             if (!hasLog(directory) && Files.isDirectory(volume)) {
                 // A subdirectory, because the root of a volume may belong to another user.
                 directory = volume.resolve("omnipaxos");
@@ -140,7 +140,8 @@ public final class PodStorage {
         }
     }
 
-    private Path defaultDirectory(String clusterId) {
+    /** Returns the directory of any node that has no configured one. */
+    public static Path defaultDirectory(String clusterId, long pid) {
         return Path.of("omnipaxos", clusterId, String.valueOf(pid));
     }
 

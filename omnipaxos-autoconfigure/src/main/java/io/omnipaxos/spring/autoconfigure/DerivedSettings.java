@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Placement;
+import io.omnipaxos.internal.members.PodStorage;
 import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.message.MessageLimits;
@@ -144,7 +145,7 @@ final class DerivedSettings {
 
     Path storageDirectory() {
         return StorageDirectory.of(
-                properties.storage().directory(), Path.of("omnipaxos", properties.clusterId(), String.valueOf(pid())));
+                properties.storage().directory(), PodStorage.defaultDirectory(properties.clusterId(), pid()));
     }
 
     /** @throws IllegalArgumentException if a recovery property is invalid */

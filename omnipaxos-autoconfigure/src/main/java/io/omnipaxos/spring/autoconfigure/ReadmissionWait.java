@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.prose.PeerErrors;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.node.RestartableNode;
 import java.time.Duration;
@@ -49,7 +50,7 @@ record ReadmissionWait(RestartableNode node, Duration electionTimeout, Applicati
         // The first requests of a process often time out although the peer is there.
         long available = status.peers().stream()
                 .map(NodeStatus.PeerStatus::error)
-                .filter(error -> error == null || error.startsWith("timed out"))
+                .filter(error -> error == null || PeerErrors.isTimeout(error))
                 .count();
         Duration leaderless = status.leaderless();
         return status.state() == NodeStatus.State.RUNNING

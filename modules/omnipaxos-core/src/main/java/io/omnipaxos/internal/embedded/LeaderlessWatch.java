@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.embedded;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.prose.PeerErrors;
 import io.omnipaxos.transport.PeerConnection;
 import java.time.Duration;
 import java.util.List;
@@ -72,9 +73,7 @@ final class LeaderlessWatch {
 
     /** Not part of the reason, because the errors of a busy peer alternate. */
     private static String advice(Map<Long, PeerConnection> connections) {
-        boolean timesOut = connections.values().stream()
-                .map(peer -> String.valueOf(peer.error()))
-                .anyMatch(error -> error.startsWith("timed out") || error.startsWith("no connection in time"));
+        boolean timesOut = connections.values().stream().anyMatch(peer -> PeerErrors.mayBeBusy(peer.error()));
         return timesOut
                 ? ". If the peers use the application's port, its request threads may all be busy: set omnipaxos.transport.port"
                 : "";

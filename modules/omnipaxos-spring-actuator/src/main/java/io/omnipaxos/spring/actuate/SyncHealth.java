@@ -1,16 +1,13 @@
 package io.omnipaxos.spring.actuate;
 
+import io.omnipaxos.internal.prose.PeerErrors;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.node.RestartableNode;
-import java.util.regex.Pattern;
 
 /** The rules of {@link OmniPaxosSyncHealthIndicator}, independent of the Spring Boot version. */
 final class SyncHealth {
 
     private static final String REASON = "reason";
-
-    /** The errors of the HTTP transport that show a running peer. A proxy reports a missing one with a status from 500. */
-    private static final Pattern REFUSAL = Pattern.compile("4\\d\\d: |TLS failed|the signature|the response");
 
     private final RestartableNode node;
     private volatile boolean wasInSync;
@@ -48,12 +45,8 @@ final class SyncHealth {
     private static boolean waitsForLaterNodes(NodeStatus status) {
         return status.leader() == null
                 && status.peers().stream()
-                        .allMatch(peer -> peer.reachable() || (peer.pid() > status.pid() && !refuses(peer)))
+                        .allMatch(peer ->
+                                peer.reachable() || (peer.pid() > status.pid() && !PeerErrors.isRefusal(peer.error())))
                 && status.peers().stream().anyMatch(peer -> !peer.reachable() && peer.error() != null);
-    }
-
-    private static boolean refuses(NodeStatus.PeerStatus peer) {
-        String error = peer.error();
-        return error != null && REFUSAL.matcher(error).lookingAt();
     }
 }

@@ -1,6 +1,7 @@
 package io.omnipaxos.http.client;
 
 import io.omnipaxos.http.authentication.PeerTls;
+import io.omnipaxos.internal.prose.PeerErrors;
 import io.omnipaxos.spring.http.OutgoingConnection.ConnectTimeoutException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -44,7 +45,7 @@ public final class PeerFailure extends Exception {
     }
 
     static PeerFailure timedOut(Duration limit, URI address) {
-        return unreachable("timed out after " + limit.toMillis() + " ms: " + address);
+        return unreachable(PeerErrors.TIMED_OUT + " after " + limit.toMillis() + " ms: " + address);
     }
 
     /** Whether the next batch may well be taken. */
@@ -82,10 +83,10 @@ public final class PeerFailure extends Exception {
 
     private static String wordsFor(IOException failure, URI address) {
         if (failure instanceof ConnectTimeoutException) {
-            return "no connection in time: " + address;
+            return PeerErrors.CONNECT_TIMED_OUT + ": " + address;
         }
         if (failure instanceof InterruptedIOException) {
-            return "timed out: " + address;
+            return PeerErrors.TIMED_OUT + ": " + address;
         }
         if (failure instanceof LoopbackOnly.ElsewhereException) {
             return failure.getMessage() + ": " + address;

@@ -5,6 +5,7 @@ import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.http.protocol.MessageSize;
 import io.omnipaxos.http.settings.HttpTransportSettings;
 import io.omnipaxos.http.support.DaemonThreads;
+import io.omnipaxos.internal.prose.PeerErrors;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.transport.PeerConnection;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,6 @@ public final class PeerLink {
 
     private static final Duration QUIET = Duration.ofMinutes(1);
     private static final int MOST_WARNINGS = 8;
-    private static final Pattern WITHOUT_ANSWER = Pattern.compile("timed out|(no )?connection|no route");
 
     private static final String BUSY_PORT =
             ". If that node runs, and this is its application's port, all request threads may be busy: set omnipaxos.transport.port";
@@ -330,7 +329,7 @@ public final class PeerLink {
                 boolean mayWarn = mayWarn(failure.words());
                 endToBeLogged = mayWarn || (!first && endToBeLogged);
                 if (mayWarn) {
-                    String advice = wasReachable && failure.words().startsWith("timed out") ? BUSY_PORT : "";
+                    String advice = wasReachable && PeerErrors.isTimeout(failure.words()) ? BUSY_PORT : "";
                     logger.warn(
                             "Node {} cannot reach node {}: {}{}", settings.pid(), label.get(), failure.words(), advice);
                 }
@@ -373,7 +372,7 @@ public final class PeerLink {
 
     /** A peer that is down is met with one failure or another. */
     private static String causeOf(String words) {
-        return WITHOUT_ANSWER.matcher(words).lookingAt() ? "" : kindOf(words);
+        return PeerErrors.isNoResponse(words) ? "" : kindOf(words);
     }
 
     private boolean mayWarn(String words) {
