@@ -49,4 +49,8 @@ management:
     health:
       show-details: always
 
+sample:
+  settlement:
+    interval: 1s
+
 # No omnipaxos property here: without any, the demo starts.

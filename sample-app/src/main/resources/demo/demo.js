@@ -2,12 +2,11 @@ import { linksOf, quorumWarning, showCluster } from './dashboard/cluster.js';
 import { colourOf } from './dashboard/lanes.js';
 import { ballot, count, element, millis, setText, span, time } from './dashboard/text.js';
 import { listen } from './events.js';
-import { addRuns, showCallbacks, showMoves, showRuns } from './runs.js';
+import { addRuns, lastFailover, LEADER_TASK, showCallbacks, showMoves, showRuns } from './runs.js';
 
 const MOST_SETTLEMENTS = 8;
 /** The job that has no name, and so runs on the cluster leader. */
 const LEADER_JOB = 'settlements';
-const LEADER_TASK = 'relay';
 
 const byId = id => document.getElementById(id);
 
@@ -106,7 +105,7 @@ function isAvailable(node, nodes) {
     : nodes.some(other => other.status?.peers.some(peer => peer.pid === node.pid && peer.reachable)));
 }
 
-function summaryOf(nodes, leader) {
+function summaryOf(nodes, leader, failover) {
   const available = nodes.filter(node => isAvailable(node, nodes)).length;
   const quorum = Math.floor(nodes.length / 2) + 1;
   if (available < quorum) {
@@ -114,7 +113,7 @@ function summaryOf(nodes, leader) {
       ? ['', `Waiting for a quorum of ${quorum} nodes to start …`]
       : ['lost', `No quorum: ${available} of ${nodes.length} nodes available, ${quorum} required. All jobs stop until you start or resume a node.`];
   }
-  const state = leader ? `Node ${leader} is the cluster leader.` : 'The nodes are electing a leader.';
+  const state = leader ? `Node ${leader} is the cluster leader${failover ? `, elected ${failover}` : ''}.` : 'The nodes are electing a leader.';
   const warning = quorumWarning(available, nodes.length, quorum);
   return warning
     ? ['warning', `${state} ${warning}`]
@@ -179,20 +178,20 @@ function showProblem(text) {
   setText(byId('problem'), text ?? '');
 }
 
-function show({ nodes, canPause, settlements, outage, runs, now }) {
+function show({ nodes, canPause, settlements, outage, runs, faults, now }) {
   const pids = nodes.map(node => node.pid);
   const holders = holdersOf(nodes);
   nodes.forEach(node => showNode(node, pids, holders, canPause));
   nodes.forEach(showFacts);
   showLiveView(nodes);
-  showSummary(...summaryOf(nodes, holders.get(LEADER_JOB)));
   // Without a response from a running node, recent runs are unknown and must not appear as a gap.
   if (runs.length > 0 || nodes.every(node => node.state !== 'RUNNING')) {
     addRuns(runs);
     showRuns(byId('timeline'), pids, now);
     showCallbacks(byId('callbacks'), pids);
-    showMoves(byId('moves'));
+    showMoves(byId('moves'), faults);
   }
+  showSummary(...summaryOf(nodes, holders.get(LEADER_JOB), lastFailover(holders.get(LEADER_JOB), faults)));
   showSettlements(settlements);
   if (outage) {
     showOutage(outage);

@@ -5,10 +5,13 @@ import { element, setText, span, time } from './dashboard/text.js';
 const RANGE_MILLIS = 60_000;
 /** A run that is this late counts as an outage. */
 const LATE_MILLIS = 1000;
+/** How long a node may take to react to a stop. */
+const STOP_MILLIS = 2000;
 const KEPT_RUNS = 90;
 const SHOWN_MOVES = 9;
 const SHOWN_CALLBACKS = 5;
 const CALLBACKS = ['elected', 'revoked'];
+export const LEADER_TASK = 'relay';
 
 /** The recent runs of each job, oldest first. */
 const history = new Map();
@@ -58,22 +61,39 @@ export function showCallbacks(list, pids) {
     h(`li.${job}.${colourOf(pid, pids)}`, h('b', `Node ${pid} ${job}`), h('span', `${time(at)}, token ${token}`))));
 }
 
+/** Describes the time from a fault of the former holder to the election of the next one, or returns null if either is unknown. */
+function failoverOf(job, before, after, faults) {
+  const election = (history.get(`elected ${job}`) ?? history.get('elected') ?? [])
+    .find(({ pid, token }) => pid === after.pid && token === after.token);
+  // A stopping node still finishes its run.
+  const fault = faults.findLast(({ pid, action, at }) =>
+    pid === before.pid && at <= election?.at && at >= before.until - (action === 'stop' ? STOP_MILLIS : 0));
+  return fault ? `${span(election.at - fault.at)} after the ${fault.action}` : null;
+}
+
+/** Describes how long the change to this cluster leader took, or returns null if no fault has caused it. */
+export function lastFailover(leader, faults) {
+  const [before, after] = seriesOf(history.get(LEADER_TASK) ?? [], Infinity).slice(-2);
+  return after && after.pid === leader ? failoverOf(LEADER_TASK, before, after, faults) : null;
+}
+
 /** Lists the changes of holder, newest first. */
-export function showMoves(list) {
+export function showMoves(list, faults) {
   const moves = [...history]
-    .filter(([job]) => !CALLBACKS.includes(job))
+    .filter(([job]) => !CALLBACKS.some(callback => job.startsWith(callback)))
     .flatMap(([job, runs]) => gapsOf(seriesOf(runs), 0, Infinity).map(gap => ({ job, ...gap })))
     .filter(({ before, after }) => before.token !== after.token)
     .sort((one, other) => other.until - one.until)
     .slice(0, SHOWN_MOVES);
   [...list.children].slice(moves.length).forEach(line => line.remove());
-  moves.forEach(({ job, before, after, from, until }, index) => {
+  moves.forEach(({ job, before, after, until }, index) => {
     const line = list.children[index] ?? list.appendChild(element('li'));
     if (!line.firstChild) {
       line.append(element('time'), element('span'));
     }
     setText(line.firstChild, time(until));
+    const failover = failoverOf(job, before, after, faults);
     setText(line.lastChild,
-      `${job}: node ${before.pid} → ${after.pid}, token ${before.token} → ${after.token}, ${span(until - from)} between runs`);
+      `${job}: node ${before.pid} → ${after.pid}, token ${before.token} → ${after.token}${failover ? `, elected ${failover}` : ''}`);
   });
 }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.sample.cluster.SampleCluster;
 import io.omnipaxos.sample.cluster.SampleHttp.Answer;
 import io.omnipaxos.sample.cluster.SampleProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +67,26 @@ class DemoIT {
         } finally {
             children.forEach(ProcessHandle::destroyForcibly);
         }
+    }
+
+    @Test
+    void announcesItselfOnceANodeLeadsAndStartsAgainWithoutItsOldData() {
+        SampleProcess demo = startedDemo();
+        await("the announcement")
+                .atMost(PATIENCE)
+                .until(() -> Files.readString(demo.log()).contains("The demo is running"));
+        Path firstLog = Path.of(node(demo, 1).path("log").asString());
+        assertThat(nodes(demo))
+                .anySatisfy(node -> assertThat(Path.of(node.path("log").asString()))
+                        .content()
+                        .contains("this node leads"));
+        demo.terminate();
+        demo.awaitExit(PATIENCE);
+
+        demo.start();
+        awaitChildren(demo);
+
+        assertThat(Path.of(node(demo, 1).path("log").asString()).getParent()).isNotEqualTo(firstLog.getParent());
     }
 
     private SampleProcess startedDemo() {

@@ -12,6 +12,7 @@ import tools.jackson.databind.JsonNode;
  * @param settlements the answer of a node to {@code GET /settlements}, null if none has answered
  * @param outage the response of a node to {@code GET /outage}, null if none has responded
  * @param runs the recent runs of all jobs, merged from the nodes that responded
+ * @param faults the recent ones, oldest first
  * @param now epoch milliseconds before the nodes were queried
  */
 record ClusterView(
@@ -20,6 +21,7 @@ record ClusterView(
         @Nullable JsonNode settlements,
         @Nullable JsonNode outage,
         List<JsonNode> runs,
+        List<Fault> faults,
         long now) {
 
     /**

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -27,6 +28,10 @@ import tools.jackson.databind.json.JsonMapper;
 @RequestMapping("/demo")
 class DemoController {
 
+    private static final Set<String> FAULTS = Set.of("kill", "pause", "stop");
+    private static final int KEPT_FAULTS = 50;
+
+    private final List<Fault> faults = new CopyOnWriteArrayList<>();
     private final List<NodeProcess> nodes;
     private final NodeClient client;
     private final boolean canPause = Signals.areAvailable();
@@ -52,7 +57,7 @@ class DemoController {
         for (int i = 0; i < nodes.size(); i++) {
             views.add(NodeView.of(nodes.get(i), asked.get(i).join()));
         }
-        return new ClusterView(canPause, views, newest(settled), first(outages), union(runs), now);
+        return new ClusterView(canPause, views, newest(settled), first(outages), union(runs), List.copyOf(faults), now);
     }
 
     /** The same as the only event of an answer, after which the page asks again. */
@@ -68,6 +73,7 @@ class DemoController {
                 .filter(candidate -> candidate.pid() == pid)
                 .findFirst()
                 .orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND, "there is no node " + pid));
+        long now = System.currentTimeMillis();
         switch (action) {
             case "start" -> node.start();
             case "stop" -> node.stop();
@@ -77,6 +83,12 @@ class DemoController {
             default ->
                 throw new ResponseStatusException(
                         HttpStatus.NOT_FOUND, "a node knows start, stop, kill, pause and resume, not " + action);
+        }
+        if (FAULTS.contains(action)) {
+            faults.add(new Fault(pid, action, now));
+            if (faults.size() > KEPT_FAULTS) {
+                faults.remove(0);
+            }
         }
         return NodeView.of(node, null);
     }

@@ -7,7 +7,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The demo.
  *
- * @param directory Directory for the data and the logs of the nodes. Kept, so that a later demo goes on with it.
+ * @param directory Directory for the data and the logs of the nodes. Each start uses a new subdirectory.
  */
 @ConfigurationProperties("demo")
 record DemoProperties(@DefaultValue("omnipaxos-demo") Path directory) {}

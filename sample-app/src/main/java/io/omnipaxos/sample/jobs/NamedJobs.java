@@ -1,7 +1,9 @@
 package io.omnipaxos.sample.jobs;
 
 import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.NamedLeaderElectedEvent;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
@@ -17,6 +19,12 @@ class NamedJobs {
 
     NamedJobs(Runs runs) {
         this.runs = runs;
+    }
+
+    /** Lets the page show how long a name took to move. */
+    @EventListener
+    void elected(NamedLeaderElectedEvent event) {
+        runs.note("elected " + event.name(), event.tenure());
     }
 
     @LeaderOnly(name = "invoices")

@@ -40,7 +40,7 @@ class SettlementJob {
 
     /** A shutdown waits for a run that has begun. */
     @LeaderOnly
-    @Scheduled(fixedDelayString = "${sample.settlement.interval:1s}")
+    @Scheduled(fixedDelayString = "${sample.settlement.interval}")
     void settle() {
         try {
             settleNext(leadership.fencingToken());

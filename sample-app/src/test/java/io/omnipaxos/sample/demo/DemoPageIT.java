@@ -74,6 +74,8 @@ class DemoPageIT {
                     .atMost(PATIENCE)
                     .until(() -> browser.evaluate("document.getElementById('callbacks').textContent")
                             .contains(successor + " elected"));
+            assertThat(browser.evaluate("document.getElementById('summary').textContent"))
+                    .containsPattern("elected [\\d.]+ m?s after the kill");
             assertThat(browser.evaluate("document.querySelector('.node.ended [data-name]').textContent"))
                     .isEqualTo(killed);
             assertThat(browser.evaluate("document.getElementById('last').textContent"))

@@ -72,6 +72,7 @@ class PageStatesTests {
     private int port;
 
     private final List<JsonNode> runs = new ArrayList<>();
+    private final List<Fault> faults = new ArrayList<>();
 
     @BeforeAll
     static void open() throws Exception {
@@ -144,7 +145,37 @@ class PageStatesTests {
 
         assertThat(extents("[data-job=relay] .bar")).isEqualTo("0-12000 15000-60000");
         assertThat(extents("[data-job=relay] .outage")).isEqualTo("12000-15000");
-        assertThat(texts("#moves span")).isEqualTo("relay: node 1 → 2, token 5 → 9, 3.0 s between runs");
+        assertThat(texts("#moves span")).isEqualTo("relay: node 1 → 2, token 5 → 9");
+    }
+
+    @Test
+    void aFailoverLastsFromTheFaultToTheNextElection() throws Exception {
+        ran("relay", 1, 5, 0, 12_000);
+        ran("invoices", 1, 7, 10_000, 10_000);
+        faults.add(new Fault(1, "kill", START + 12_400));
+        ran("elected", 2, 9, 12_920, 12_920);
+        ran("relay", 2, 9, 13_000, 60_000);
+        ran("elected invoices", 3, 11, 17_400, 17_400);
+        ran("invoices", 3, 11, 20_000, 20_000);
+
+        showDemo(down(1, State.ENDED), running(2, 9), running(3, 0, "invoices"));
+
+        assertThat(texts("#summary")).startsWith("Node 2 is the cluster leader, elected 520 ms after the kill.");
+        assertThat(texts("#moves span"))
+                .isEqualTo("invoices: node 1 → 3, token 7 → 11, elected 5.0 s after the kill"
+                        + "|relay: node 1 → 2, token 5 → 9, elected 520 ms after the kill");
+    }
+
+    @Test
+    void aLaterMoveIsNotAttributedToAnEarlierFault() throws Exception {
+        faults.add(new Fault(1, "pause", START));
+        ran("relay", 1, 5, 1000, 30_000);
+        ran("elected", 2, 9, 30_500, 30_500);
+        ran("relay", 2, 9, 31_000, 60_000);
+
+        showDemo(running(1, 0), running(2, 9), running(3, 0));
+
+        assertThat(texts("#summary")).startsWith("Node 2 is the cluster leader.");
     }
 
     @Test
@@ -257,7 +288,7 @@ class PageStatesTests {
     }
 
     private void showDemo(NodeView... nodes) throws Exception {
-        visit("/index.html", new ClusterView(true, List.of(nodes), null, null, runs, START + 60_000));
+        visit("/index.html", new ClusterView(true, List.of(nodes), null, null, runs, faults, START + 60_000));
     }
 
     private void visit(String path, Object served) throws Exception {
