@@ -52,6 +52,7 @@
         <module>modules/omnipaxos-spring-boot-starter-test</module>
         <module>modules/omnipaxos-bom</module>
         <module>sample-app</module>
+        <module>integration-tests/manual</module>
         <module>integration-tests/migration-examples</module>
         <module>integration-tests/adapters</module>
         <module>benchmarks</module>
@@ -302,6 +303,12 @@
 
         <pluginManagement>
             <plugins>
+                <plugin>
+                    <!-- The install command of the README names its goal, so that an IDE finds the Javadoc. -->
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-source-plugin</artifactId>
+                    <version>${maven-source-plugin.version}</version>
+                </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-clean-plugin</artifactId>
@@ -862,7 +869,6 @@
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-source-plugin</artifactId>
-                        <version>${maven-source-plugin.version}</version>
                         <executions>
                             <execution>
                                 <id>sources</id>

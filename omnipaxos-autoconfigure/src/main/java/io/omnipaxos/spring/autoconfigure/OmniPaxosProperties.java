@@ -18,31 +18,37 @@ import org.springframework.validation.Validator;
 /**
  * Configuration properties for OmniPaxos. Defaults that depend on other properties are derived after binding.
  *
- * @param enabled Whether to enable OmniPaxos on this node. When disabled, leader-only work never runs.
+ * @param enabled Whether to enable OmniPaxos on this node. When disabled, leader-only work never runs here, lock requests fail, and the
+ *     beans ReplicatedLog and ClusterReconfiguration are absent.
  * @param pid Unique id of this node in the cluster. Must be positive. Required with peers and to join, otherwise
  *     defaults to 1.
- * @param pidFromHostname Whether to derive the pid from the ordinal at the end of the host name, as in a StatefulSet.
- *     The host app-0 has pid 1.
- * @param peers Base URLs of the members, with their context path, by pid. The entry of this node is optional. Defaults
- *     to none, which means a single-node cluster.
+ * @param pidFromHostname Whether to derive the pid from the ordinal at the end of the host name, as in a StatefulSet. The host app-0 has
+ *     pid 1. Cannot be combined with pid.
+ * @param peers Base URLs of the members by pid, as in omnipaxos.peers.2 or OMNIPAXOS_PEERS_2, with their context path and up to 200
+ *     characters. The entry of this node is optional. Entries from several files are merged, and an empty value for omnipaxos.peers removes
+ *     them all. Once the cluster exists, only the URLs are read, unless reconfigure-from-peers is set. If all URLs are empty, only pid 1
+ *     starts. Defaults to none, which means a single-node cluster.
  * @param join Base URL, with the context path, of any member of the running cluster to join. Use instead of peers.
  *     Ignored once this node knows the members. Defaults to none.
- * @param clusterId Name of the cluster. Messages from other clusters are rejected.
+ * @param clusterId Name of the cluster, with 1 to 63 lower-case letters, digits and hyphens. Messages from other clusters are rejected.
+ *     Applications that share a database or a working directory need different values. Never change it in a rolling update.
  * @param configurationId Id of the initial configuration, or with reconfigure-from-peers of the wanted one. Each membership
  *     change increments it.
- * @param election Leader election algorithm. Must be the same on every node.
+ * @param election Leader election algorithm. Must be the same on every node, so stop all nodes to change it.
  * @param tickInterval Interval between protocol ticks.
- * @param electionTickTimeout Election timeout, as the number of ticks in one heartbeat round.
+ * @param electionTickTimeout Election timeout in ticks: how long a silent leader keeps the leadership. Three heartbeats and a tick must fit
+ *     into the lease.
  * @param resendMessageTickTimeout Number of ticks after which a message without a response is resent.
- * @param leaderPriority Priority that breaks ties between candidates for leadership. The higher value wins.
- * @param participate Whether this node is a candidate for leadership. When false, it votes and stores the log, but
- *     never leads.
+ * @param leaderPriority Priority that breaks ties between candidates for leadership, as any integer. The higher value wins. It deposes a
+ *     working leader only with handover.failback-delay.
+ * @param participate Whether this node is a candidate for leadership. When false, it votes and stores the log, but never leads. It takes no
+ *     names either. Keep at least two candidates.
  * @param flexibleQuorum Sizes of quorums.
  * @param lease Lease of the leader.
  * @param storage Persistent storage of the node.
  * @param transport Messages between peers.
- * @param advertisedUrl Base URL at which clients reach this node. Defaults to the peer URL, unless peers use a
- *     dedicated port.
+ * @param advertisedUrl Base URL at which clients and other nodes reach this node, with its context path and up to 200 characters. Defaults
+ *     to the peer URL, unless peers use a dedicated port. Database mode has no default.
  * @param routing Forwarding of requests to the leader.
  * @param handover Planned leadership handovers.
  * @param callback Leadership callbacks.
@@ -50,10 +56,11 @@ import org.springframework.validation.Validator;
  * @param map Limits of the replicated maps. Keep them the same on every node.
  * @param redis Publication of the leader in Redis, which takes no part in elections.
  * @param dashboard Live view of the cluster.
- * @param singleNode Whether this node may run without peers. True confirms a single instance, false fails startup.
- *     Defaults to allowing it, with a warning if there are signs of several replicas.
- * @param featureLevel Feature level to raise the cluster to once all members support it. This node does not agree to
- *     raise it further. Defaults to the newest level in a new cluster; an existing one keeps its level.
+ * @param singleNode Whether this node may run without peers. Such a node always leads, so several of them all run leader-only work. True
+ *     confirms a single instance, and false fails startup. Defaults to allowing it, with the health detail singleNode, and with a warning
+ *     if there are signs of several replicas.
+ * @param featureLevel Feature level, from 1 to 4, to raise the cluster to once all members support it. This node does not agree to raise it
+ *     further. Defaults to the newest level in a new cluster; an existing one keeps its level.
  * @param bootstrap Whether a node with an empty storage may create an empty cluster. Set it to never after the first start.
  * @param recovery Restore from a backup, and quorum recovery.
  * @param mode Where the log is kept: on the nodes themselves, or in the database of the application.
@@ -64,10 +71,10 @@ import org.springframework.validation.Validator;
  * @param names Named leaderships.
  * @param locks Limits of fenced locks.
  * @param fencing Fenced transactions.
- * @param nodeName Name of this node in logs, run records and the live view. Defaults to the pod name, or to the host name
- *     with the port or process id.
- * @param reconfigureFromPeers Whether edited peers and quorum sizes change the membership when the configuration id is raised.
- *     The peers must then list all members, including this node.
+ * @param nodeName Name of this node in logs, run records and the live view, with up to 100 characters. Defaults to the pod name, or to the
+ *     host name with the port or process id.
+ * @param reconfigureFromPeers Whether edited peers and quorum sizes change the membership when the configuration id is raised. The peers
+ *     must then list all members, including this node. Ignored with join.
  */
 @ConfigurationProperties(prefix = "omnipaxos", ignoreUnknownFields = false)
 public record OmniPaxosProperties(
@@ -407,8 +414,9 @@ public record OmniPaxosProperties(
     /**
      * Tables of database mode.
      *
-     * @param initializeSchema When missing tables are created.
-     * @param tablePrefix Prefix of the table names, optionally after a schema name and a dot.
+     * @param initializeSchema When missing tables are created. The value embedded means only in an in-memory database.
+     * @param tablePrefix Prefix of the table names, optionally after a schema name and a dot, unquoted and with up to 50 characters. The
+     *     default schemas of Flyway and Hibernate do not apply to it.
      */
     public record Database(
             @DefaultValue("embedded") LogDatabase.SchemaInitialization initializeSchema,
@@ -417,15 +425,17 @@ public record OmniPaxosProperties(
     /**
      * Run records of leader-only scheduled methods.
      *
-     * @param recordRuns Whether runs are claimed in the log. If false, each node only follows its own timer. Defaults to true,
-     *     except in tests with TestLeadership.
-     * @param gracePeriod Maximum delay with which the next leader still runs a cron time, not counting the drain.
+     * @param recordRuns Whether runs are claimed in the log. If false, each node only follows its own timer, and jobs have no history,
+     *     timeouts, events, pauses or requested runs. Use the same value on all nodes. Defaults to true, except in tests with
+     *     TestLeadership.
+     * @param gracePeriod Maximum delay with which the next leader still runs a cron time, from 0 to 7 days. The former leader's wait for
+     *     its running work does not count.
      * @param timeout How long a run may take, unless its annotation sets a timeout. Zero means no timeout. Defaults to
      *     no timeout.
-     * @param maxKeys Maximum number of keys of one keyed job. Of a longer list, the keys that have run before
-     *     continue, and then those that are due first.
-     * @param keyRemovalDelay How long the record of a key is kept after no node lists it; at least four refresh intervals. A key
-     *     supplier must return within half of that time.
+     * @param maxKeys Maximum number of keys of one keyed job, which is also limited to one key for each 4 kB of heap above 48 MB. Of a
+     *     longer list, the keys that have run before continue, and then those that are due first. The excess is reported as a problem.
+     * @param keyRemovalDelay How long the record of a key is kept after no node lists it, from 1 second to 7 days, and at least four
+     *     refresh intervals. A key supplier must return within half of that time.
      * @param adjustForDaylightSaving Whether a cron job runs once at a time of day that daylight saving leaves out or repeats. If
      *     false, it runs never or twice, as in Spring. Keyed jobs are always adjusted.
      * @param continuePeriods Whether a fixed rate or delay continues from its last run after all nodes have stopped. If false, it
@@ -469,17 +479,19 @@ public record OmniPaxosProperties(
     /**
      * Lease that covers all names and locks of this process.
      *
-     * @param duration How long names and locks outlast a crashed process. Defaults to nine election timeouts, or six if the lease is
-     *     never extended. A shorter session shortens the pause that a long run survives. Database mode uses the lease duration instead.
+     * @param duration How long names and locks outlast a crashed process, from the election timeout to less than a day. Defaults to nine
+     *     election timeouts, or six if the lease is never extended. A shorter session shortens the pause that a long run survives, and
+     *     below about three election timeouts a failover can end all sessions. Database mode uses the lease duration instead.
      */
     public record Session(@Nullable Duration duration) {}
 
     /**
      * Named leaderships. The lists apply to this node only, so they need no pids.
      *
-     * @param preferred Names that this node takes before nodes that do not prefer them. Defaults to none.
-     * @param allowed The only names that this node takes. Defaults to all.
-     * @param excluded Names that this node never takes. Defaults to none.
+     * @param preferred Names that this node takes before nodes that do not prefer them, also after a restart. They must be among the
+     *     allowed ones. Defaults to none.
+     * @param allowed The only names that this node takes, including those of keyed jobs. Defaults to all.
+     * @param excluded Names that this node never takes. They must be neither preferred nor allowed. Defaults to none.
      * @param rebalanceInterval Time between two steps of rebalancing. Zero disables rebalancing.
      * @param maxNames Maximum number of names that this node declares.
      */
@@ -509,9 +521,9 @@ public record OmniPaxosProperties(
     /**
      * Limits of fenced locks.
      *
-     * @param maxKeyLength Maximum number of characters in a lock key or in the name of a leadership.
-     * @param maxLocks Number of taken locks in the cluster at which this node rejects further keys. Unless it is set,
-     *     locks are also limited to a quarter of the maximum heap size.
+     * @param maxKeyLength Maximum number of characters in a lock key or in the name of a leadership, up to 4096.
+     * @param maxLocks Number of taken locks in the cluster at which this node rejects further keys. Unless it is set, locks are also
+     *     limited to a quarter of the maximum heap size, at 500 bytes per lock, 8 per key character and 200 per waiter.
      * @param maxWaiters Maximum number of unfinished lock requests of this node.
      * @param longHeld Keys that are held for long on purpose, and are not reported as stuck while they have a holder. An
      *     asterisk matches any text. Defaults to none.
@@ -535,10 +547,10 @@ public record OmniPaxosProperties(
     /**
      * Fenced transactions.
      *
-     * @param allMethods Whether to fence all leader-only methods, exclusive methods and keyed jobs, as if each had
-     *     fenced = true.
-     * @param initializeSchema When a missing fencing table is created. Defaults to omnipaxos.database.initialize-schema.
-     * @param tableName Name of the fencing table, optionally after a schema name and a dot.
+     * @param allMethods Whether to fence all annotated methods and keyed jobs, as if each had fenced = true. Suspending and reactive
+     *     methods other than leader tasks cannot be fenced: startup fails if they are transactional, and otherwise they run unfenced.
+     * @param initializeSchema When a missing fencing table is created, in both modes. Defaults to omnipaxos.database.initialize-schema.
+     * @param tableName Name of the fencing table, optionally after a schema name and a dot, unquoted and with up to 63 characters.
      */
     public record Fencing(
             @DefaultValue("false") boolean allMethods,
@@ -558,7 +570,8 @@ public record OmniPaxosProperties(
      *
      * @param restoreFrom Backup file to create the cluster from. Ignored unless all nodes are empty. Defaults to none.
      * @param survivor Survivor id of the node to recover the cluster from, as shown in its log and endpoint. Defaults to none.
-     * @param minimumToken Value that all fencing tokens exceed after a restore or recovery. Needed only if a clock was wrong.
+     * @param minimumToken Value that all fencing tokens exceed after a restore or recovery, up to 9,000,000,000,000,000. Needed only if a
+     *     clock was wrong.
      */
     public record Recovery(
             @Nullable String restoreFrom,
@@ -575,8 +588,9 @@ public record OmniPaxosProperties(
     /**
      * Sizes of quorums.
      *
-     * @param readQuorumSize Number of nodes that must take part in an election. Defaults to the majority.
-     * @param writeQuorumSize Number of nodes that must take part in a decision and in a lease. Defaults to the
+     * @param readQuorumSize Number of nodes that must take part in an election, from 2. Both sizes together must exceed the number of
+     *     nodes. The cluster tolerates the loss of the other nodes' disks. Defaults to the majority.
+     * @param writeQuorumSize Number of nodes that must take part in a decision and in a lease, from 2 to the read quorum. Defaults to the
      *     majority.
      */
     public record FlexibleQuorum(
@@ -585,9 +599,10 @@ public record OmniPaxosProperties(
     /**
      * Lease of the leader.
      *
-     * @param duration Time for which followers promise not to follow another leader. Defaults to the election timeout,
-     *     or 5s in database mode.
-     * @param maxClockDrift Maximum drift of each machine's clock, as a fraction or a percentage.
+     * @param duration Time for which followers promise not to follow another leader: up to the election timeout, or from 500ms to 1h in
+     *     database mode. Defaults to the election timeout, or 5s in database mode. Unless it is set, an embedded leader extends it during
+     *     long runs and after a pause of its process.
+     * @param maxClockDrift Maximum drift of each machine's clock, as a fraction or a percentage from 0 to less than 100%.
      * @param interruptOnLoss Whether to interrupt the threads of leader-only work that still runs when the lease is lost.
      */
     public record Lease(
@@ -599,8 +614,8 @@ public record OmniPaxosProperties(
      * Persistent storage of the node.
      *
      * @param type Kind of storage.
-     * @param directory Directory of the storage files. Must not be shared with other nodes. Defaults to
-     *     ./omnipaxos/[cluster-id]/[pid].
+     * @param directory Directory of the storage files, as a path or a file URL. It may begin with ~/, and must not be shared with other
+     *     nodes. With peers on other hosts, it must be outside the temporary directory. Defaults to ./omnipaxos/[cluster-id]/[pid].
      * @param snapshotAfterEntries Number of log entries after which a snapshot is taken.
      * @param snapshotAfterSize Amount of log data after which a snapshot is taken. The size of the last snapshot
      *     applies if it is larger.
@@ -627,10 +642,11 @@ public record OmniPaxosProperties(
     /**
      * Storage in Redis, for nodes without a persistent volume.
      *
-     * @param keyPrefix Prefix of all storage keys. The cluster id and the pid are appended.
+     * @param keyPrefix Prefix of all storage keys, with up to 100 letters, digits and the characters ._:- as separators. The cluster id and
+     *     the pid are appended.
      * @param commandTimeout Timeout of a Redis command. The node stops if a command times out.
-     * @param ownerTimeout Time for which a node keeps running without a response from Redis. After a crash, a restart
-     *     waits for 1.1 times the sum of this timeout and the lease duration, plus 500ms.
+     * @param ownerTimeout Time for which a node keeps running without a response from Redis, at least the command timeout. After a crash, a
+     *     restart waits for 1.1 times the sum of this timeout and the longest lease, plus 500ms.
      * @param acceptDataLoss Whether to start with a Redis server that may lose acknowledged writes. Each restart or
      *     failover of it then counts as a lost disk.
      */
@@ -643,19 +659,19 @@ public record OmniPaxosProperties(
     /**
      * Messages between peers.
      *
-     * @param path Path at which peer requests are handled.
-     * @param connectTimeout How long to wait for a connection to a peer.
+     * @param path Path at which peer requests are handled. Must be the same on all nodes.
+     * @param connectTimeout How long to wait for a connection to a peer, for all addresses of its host together.
      * @param requestTimeout How long to wait for the response of a peer.
-     * @param maxMessageSize Maximum size of a batch of messages to one peer.
-     * @param port Dedicated port for peer requests. Defaults to the application's port, where load may delay
-     *     heartbeats.
+     * @param maxMessageSize Maximum size of a batch of messages to one peer, from 4KB to less than 2GB. Must be the same on all nodes.
+     * @param port Dedicated port for peer requests, or 0 for a free one. Required without a servlet web server. Defaults to the
+     *     application's port, where load may delay heartbeats.
      * @param address Network address to which the dedicated peer port binds. Defaults to all addresses.
-     * @param sharedSecret Shared secret for peer authentication, used to sign messages. This or an SSL bundle is
-     *     required as soon as a peer is on another host.
+     * @param sharedSecret Shared secret that signs the messages between peers, with at least 32 random characters. Whitespace is
+     *     significant. This or an SSL bundle is required as soon as a peer is on another host.
      * @param sharedSecretPrevious Previous secret, also used to sign and verify messages during secret rotation.
      *     Defaults to none.
-     * @param sslBundle Name of the SSL bundle for mutual TLS between peers. Provides peer authentication when there is
-     *     no shared secret. Defaults to none.
+     * @param sslBundle Name of the SSL bundle for mutual TLS between peers. Without a shared secret, it authenticates the peers, and all
+     *     their URLs must use https. Defaults to none.
      */
     public record Transport(
             @DefaultValue("/omnipaxos") String path,
@@ -723,10 +739,11 @@ public record OmniPaxosProperties(
     /**
      * Planned leadership handovers.
      *
-     * @param drainTimeout Maximum time to wait for running leader-only work to finish. Unless it is set, a shutdown waits for nearly
-     *     spring.lifecycle.timeout-per-shutdown-phase.
-     * @param failbackDelay Time for which a node with a higher leader priority must be stable before it receives the leadership.
-     *     Set it on every node. Defaults to no failback.
+     * @param drainTimeout Maximum time for which a handover waits for running leader-only work, from 0. Unless it is set, a shutdown waits
+     *     longer, for nearly spring.lifecycle.timeout-per-shutdown-phase. Together with callback.revoke-timeout and one election timeout or
+     *     database poll, it must fit into that phase. Startup verifies this, and shortens both timeouts to fit unless they are set.
+     * @param failbackDelay Time for which a node with a higher leader priority must be stable before it receives the leadership, from 1s to
+     *     7d. Set it on every node. Defaults to no failback.
      */
     public record Handover(
             @DefaultValue("10s") Duration drainTimeout,
@@ -745,8 +762,8 @@ public record OmniPaxosProperties(
     /**
      * Leadership callbacks.
      *
-     * @param revokeTimeout How long the successor waits for the OnLeaderRevoked callbacks of the outgoing leader.
-     *     An OnLeaderElected callback that has run for this long is interrupted when the leadership ends.
+     * @param revokeTimeout How long the successor waits for the OnLeaderRevoked callbacks of the outgoing leader, from 0. They run during
+     *     the drain. An OnLeaderElected callback that has run for this long is reported, and is interrupted when the leadership ends.
      */
     public record Callback(@DefaultValue("10s") Duration revokeTimeout) {}
 
@@ -778,9 +795,9 @@ public record OmniPaxosProperties(
     /**
      * Limits of the replicated maps.
      *
-     * @param maxKeySize Maximum size of a key and of a map name.
-     * @param maxValueSize Maximum size of a value. Defaults to an eighth of the maximum message size, which is also the
-     *     upper limit, so that two values fit into one message.
+     * @param maxKeySize Maximum size of a key and of a map name, up to an eighth of the maximum message size.
+     * @param maxValueSize Maximum size of a value. Defaults to an eighth of the maximum message size, which is also the upper limit, or to
+     *     less if a key and two values would not fit into one message.
      * @param maxEntries Maximum number of entries in one map.
      * @param maxSize Maximum total size of the keys and values in one map.
      * @param maxTotalSize Maximum estimated heap use of all maps together. Defaults to half of the maximum heap size.
@@ -813,9 +830,9 @@ public record OmniPaxosProperties(
      * Live view of the cluster.
      *
      * @param enabled Whether to serve the live view at /omnipaxos-dashboard/. The application's security rules apply.
-     * @param directActions Whether every client that may post to /omnipaxos-dashboard/** can perform the live view's
-     *     actions, regardless of the port and the security rules of the endpoint. Defaults to sending them from the
-     *     browser to the endpoint, with a warning if that is impossible. Both ways require unrestricted endpoint access.
+     * @param directActions Whether every client that may post to /omnipaxos-dashboard/** can perform the live view's actions, regardless of
+     *     the port and the security rules of the endpoint. Defaults to sending them from the browser to the endpoint, with a warning if
+     *     that is impossible. False turns that warning off. Both ways require unrestricted endpoint access.
      */
     public record Dashboard(
             @DefaultValue("false") boolean enabled,

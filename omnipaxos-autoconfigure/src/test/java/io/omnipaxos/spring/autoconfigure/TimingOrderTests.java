@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
 import org.springframework.mock.env.MockEnvironment;
+import org.springframework.validation.Validator;
 
 /** The order that {@link Timings} states holds for all properties that startup accepts. */
 class TimingOrderTests {
@@ -131,7 +135,13 @@ class TimingOrderTests {
     private static DerivedSettings bind(Map<String, String> properties) {
         MockEnvironment environment = new MockEnvironment();
         properties.forEach((name, value) -> environment.setProperty("omnipaxos." + name, value));
-        return NodeOnHost.bind(environment, "host").settings();
+        Validator checks =
+                Validator.forInstanceOf(OmniPaxosProperties.class, (bound, errors) -> bound.validate(bound, errors));
+        return new DerivedSettings(
+                Binder.get(environment)
+                        .bind("omnipaxos", Bindable.of(OmniPaxosProperties.class), new ValidationBindHandler(checks))
+                        .get(),
+                "host");
     }
 
     private static NodeSettings node(DerivedSettings settings) {

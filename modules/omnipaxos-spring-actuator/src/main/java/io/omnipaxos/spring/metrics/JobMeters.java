@@ -37,7 +37,8 @@ public final class JobMeters implements AutoCloseable {
     private void register(String job) {
         for (ScheduledJobs.Event event : ScheduledJobs.Event.values()) {
             meters.add(FunctionCounter.builder("omnipaxos.job.runs", jobs, all -> all.count(job, event))
-                    .description("Runs that ended on this node, and scheduled times that it skipped")
+                    .description(
+                            "Runs that ended on this node, and times that it recorded as missed or skipped, for all keys together")
                     .tag("name", job)
                     .tag("outcome", event.name().toLowerCase(Locale.ROOT))
                     .register(registry));
@@ -51,12 +52,15 @@ public final class JobMeters implements AutoCloseable {
         gauges.add(
                 "overdue",
                 "seconds",
-                "The age of the oldest due time that has not run",
+                "The age of the oldest due time that has not run, or 0 while the job runs or is paused",
                 figures -> seconds(figures.overdue()));
         gauges.add(
                 "running", "seconds", "For how long the current run has lasted", figures -> seconds(figures.running()));
         gauges.add(
-                "failures", null, "Failed, timed-out or interrupted runs since the last success", JobFigures::failures);
+                "failures",
+                null,
+                "Failed, timed-out or interrupted runs since the last success, up to 10",
+                JobFigures::failures);
         gauges.add("paused", null, "1 while an operator has paused the job", figures -> figures.paused() ? 1 : 0);
         for (JobProblem.Reason reason : JobProblem.Reason.values()) {
             gauges.add(
@@ -72,7 +76,7 @@ public final class JobMeters implements AutoCloseable {
                 gauges.add(
                         "keys",
                         null,
-                        "The keys of a keyed job, each in its worst state",
+                        "The keys of a keyed job, each in its worst state. The other gauges of that job show its worst key",
                         figures -> figures.keys(state),
                         "state",
                         state.name().toLowerCase(Locale.ROOT));

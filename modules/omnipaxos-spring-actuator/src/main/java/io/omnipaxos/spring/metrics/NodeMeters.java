@@ -74,7 +74,8 @@ public final class NodeMeters implements SmartLifecycle, NodeObserver {
 
     private Timer failover(String part) {
         return Timer.builder("omnipaxos.failover")
-                .description("Time from the last contact with a leader until the next one can act, by phase")
+                .description(
+                        "Time from the last contact with a leader until the next one can act, in three parts: to notice the loss, to elect, and until the leader is able to act")
                 .tag("part", part)
                 .register(registry);
     }
@@ -109,7 +110,11 @@ public final class NodeMeters implements SmartLifecycle, NodeObserver {
     }
 
     private void registerCounts() {
-        counter("omnipaxos.leader.changes", "Changes of leader seen here", null, NodeStatus::changeCount);
+        counter(
+                "omnipaxos.leader.changes",
+                "Changes of leader seen here, including those to no leader",
+                null,
+                NodeStatus::changeCount);
         String messages = "Messages to and from peers";
         counter("omnipaxos.messages", messages, "sent", node -> node.messages().sent());
         counter(
@@ -136,11 +141,11 @@ public final class NodeMeters implements SmartLifecycle, NodeObserver {
         for (Outcome outcome : Outcome.values()) {
             // The calls go on being counted while the node is stopped.
             long before = calls.count(outcome);
-            meters.add(
-                    FunctionCounter.builder("omnipaxos.leader.only", calls, counted -> counted.count(outcome) - before)
-                            .description("Calls of @LeaderOnly methods")
-                            .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
-                            .register(registry));
+            meters.add(FunctionCounter.builder(
+                            "omnipaxos.leader.only", calls, counted -> counted.count(outcome) - before)
+                    .description("Calls of @LeaderOnly methods. A routed request also counts as run on the leader")
+                    .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
+                    .register(registry));
         }
     }
 

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +15,14 @@ import org.junit.jupiter.api.Test;
 /** Each Kotlin example of the manual is a file that the build compiles, without its package line. Gradle scripts are not examples. */
 class KotlinExampleTests {
 
-    private static final Path EXAMPLES = Path.of("../integration-tests/reactive/src/test/kotlin/com/example/manual");
+    private static final Path EXAMPLES =
+            Repository.file("integration-tests/reactive/src/test/kotlin/com/example/manual");
     private static final Pattern BLOCK = Pattern.compile("```kotlin\\R(.*?)```", Pattern.DOTALL);
 
     @Test
     void theManualShowsExactlyTheCompiledExamples() throws IOException {
-        List<String> pages = read(Path.of("../docs"), ".md");
-        pages.add(Files.readString(Path.of("../README.md")));
+        List<String> pages = read(Repository.file("docs"), ".md");
+        pages.add(Files.readString(Repository.file("README.md")));
 
         assertThat(pages.stream()
                         .flatMap(page -> BLOCK.matcher(page).results())

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.spring.autoconfigure.NodeOnHost;
 import java.io.File;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import org.springframework.core.env.StandardEnvironment;
 /** The unit for systemd, its variables and the script for updates fit each other and what a node accepts. */
 class VirtualMachineTests {
 
-    private static final Path DOCS = Path.of("..", "docs", "operations");
+    private static final Path DOCS = Repository.file("docs/operations");
     private static final String NODE_IN_STEP = "{\"phase\":\"ACCEPT\",\"leader\":{\"pid\":1},\"withoutVote\":null}";
     private static final String IN_STEP = "echo '" + NODE_IN_STEP + "'";
 

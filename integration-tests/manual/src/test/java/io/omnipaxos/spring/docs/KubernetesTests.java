@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.spring.autoconfigure.NodeOnHost;
 import java.io.IOException;
 import java.io.StringReader;
@@ -37,7 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The objects for Kubernetes fit each other, with the production overlay. The module kubernetes-tests runs them. */
 class KubernetesTests {
 
-    private static final Path OPERATIONS = Path.of("..", "docs", "operations");
+    private static final Path OPERATIONS = Repository.file("docs/operations");
 
     private static final List<JsonNode> OBJECTS = new ArrayList<>();
     private static JsonNode set;

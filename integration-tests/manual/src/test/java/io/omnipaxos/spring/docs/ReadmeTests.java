@@ -2,6 +2,7 @@ package io.omnipaxos.spring.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -40,8 +41,8 @@ import org.springframework.validation.Validator;
 /** The code that the README and the pages beside it show compiles, and their configuration is accepted. */
 class ReadmeTests {
 
-    private static final Path README = Path.of("..", "README.md");
-    private static final Path DOCS = Path.of("..", "docs");
+    private static final Path README = Repository.file("README.md");
+    private static final Path DOCS = Repository.file("docs");
     private static final Path GETTING_STARTED = DOCS.resolve("guide/getting-started.md");
 
     /** Examples with the test kit are tests of its module, and run there; so are those that need a library of other modules. */
@@ -98,7 +99,7 @@ class ReadmeTests {
                 .startsWith("./mvnw ")
                 .contains(" -Pdemo ")
                 .doesNotContain(" -q ");
-        assertThat(Path.of("..", "sample-app", "pom.xml")).content().contains("<id>demo</id>");
+        assertThat(Repository.file("sample-app/pom.xml")).content().contains("<id>demo</id>");
     }
 
     @Test

@@ -1,5 +1,5 @@
 # For "promtool test rules".
-rule_files: [../../../../../docs/operations/alerts.yml]
+rule_files: [../../../../../../docs/operations/alerts.yml]
 evaluation_interval: 1m
 tests:
   - name: A due run does not start

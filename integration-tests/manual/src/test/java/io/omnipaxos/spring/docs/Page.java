@@ -2,6 +2,7 @@ package io.omnipaxos.spring.docs;
 
 import static java.util.stream.Collectors.toCollection;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 /** A page in Markdown, as far as its links go. */
 record Page(Path file, List<String> prose) {
 
-    private static final Path ROOT = Path.of("..");
+    private static final Path ROOT = Repository.file("");
     private static final Pattern LINK = Pattern.compile("\\[((?:[^\\[\\]]|\\[[^\\]]*])*)]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("#{1,6} +(.+)");
     private static final Pattern NOT_IN_ANCHORS = Pattern.compile("[^\\p{L}\\p{N}\\p{M} _-]");

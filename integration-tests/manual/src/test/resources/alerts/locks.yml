@@ -1,5 +1,5 @@
 # For "promtool test rules". The value is the age of the lock.
-rule_files: [../../../../../docs/operations/alerts.yml]
+rule_files: [../../../../../../docs/operations/alerts.yml]
 evaluation_interval: 1m
 tests:
   - name: A holder works for 50 minutes, and a key is orphaned for three

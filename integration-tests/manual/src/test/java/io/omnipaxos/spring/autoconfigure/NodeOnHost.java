@@ -33,10 +33,6 @@ public final class NodeOnHost {
         return settings.properties();
     }
 
-    DerivedSettings settings() {
-        return settings;
-    }
-
     public long pid() {
         return settings.pid();
     }

@@ -2,9 +2,9 @@ package io.omnipaxos.spring.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class DeploymentTests {
 
     @Test
     void selectsDatabaseModeWithKnownVariablesOnly() throws IOException {
-        Object yaml = new Yaml().load(Files.readString(Path.of("..", "docs", "operations", "deployment.yml")));
+        Object yaml = new Yaml().load(Files.readString(Repository.file("docs/operations/deployment.yml")));
         JsonNode container = JsonMapper.shared().valueToTree(yaml).at("/spec/template/spec/containers/0");
         Map<String, String> variables = new HashMap<>();
         container

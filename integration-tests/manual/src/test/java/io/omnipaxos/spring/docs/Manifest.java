@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.docs;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ record Manifest(Path file, JsonNode template, List<String> claims) {
     /** Finds them in all YAML files, and in the YAML blocks of all pages. The overlay's patch is applied to its base. */
     static List<Manifest> all() throws IOException {
         List<Manifest> manifests = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(Path.of("..", "docs"))) {
+        try (Stream<Path> files = Files.walk(Repository.file("docs"))) {
             for (Path file : files.filter(path -> path.toString().matches(".*\\.ya?ml"))
                     .sorted()
                     .toList()) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.leadership.Leadership;
 import jakarta.servlet.ServletContext;
 import java.io.File;
@@ -55,7 +56,7 @@ import org.springframework.web.context.support.StandardServletEnvironment;
 @Timeout(300)
 class SecuredPodTests {
 
-    private static final Path OPERATIONS = Path.of("..", "docs", "operations");
+    private static final Path OPERATIONS = Repository.file("docs/operations");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 

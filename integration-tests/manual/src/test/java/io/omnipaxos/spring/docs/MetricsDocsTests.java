@@ -3,20 +3,15 @@ package io.omnipaxos.spring.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.Tag;
 import io.micrometer.observation.docs.ObservationDocumentation;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls;
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.spring.observation.OmniPaxosObservation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,11 +31,10 @@ import tools.jackson.databind.json.JsonMapper;
 @org.junit.jupiter.api.Tag("long")
 class MetricsDocsTests {
 
-    private static final Path DOCS = Path.of("..", "docs");
+    private static final Path DOCS = Repository.file("docs");
     private static final Pattern NAME = Pattern.compile("\\bomnipaxos_[a-z_]+\\b");
     private static final Pattern SELECTOR = Pattern.compile("\\b(omnipaxos_[a-z_]+)\\{([^}]*)}");
     private static final Pattern LABEL = Pattern.compile("([a-z_]+)(=~|!=|!~|=)\"([^\"]*)\"");
-    private static final Pattern TAG = Pattern.compile("`([a-z]+)`(?:: ([^;]*))?");
 
     /** What Prometheus itself adds to each series. */
     private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
@@ -59,49 +53,16 @@ class MetricsDocsTests {
         cluster.close();
     }
 
-    /** A row of the table: type, unit, and the tags with the values that they are said to have. */
-    private record Documented(String type, String unit, Map<String, Set<String>> tags) {}
-
     @Test
-    void thePageListsEveryMeterAndNoOther() throws IOException {
-        assertThat(documented().keySet())
-                .isEqualTo(cluster.meters().stream().map(Meter.Id::getName).collect(Collectors.toSet()));
+    void thePageIsGeneratedFromTheRegistry() throws IOException {
+        GeneratedPage.of("docs/reference/metrics.md").assertHas(table().render(cluster.meters()));
     }
 
     @Test
-    void thePageHasTypeUnitAndTagsOfEveryMeter() throws IOException {
-        Map<String, Documented> documented = documented();
-        for (Meter.Id meter : cluster.meters()) {
-            Documented row = Objects.requireNonNull(documented.get(meter.getName()), meter.getName());
-
-            assertThat(row.type()).as(meter.getName()).isEqualTo(typeOf(meter));
-            assertThat(row.unit()).as(meter.getName()).isEqualTo(Objects.toString(meter.getBaseUnit(), ""));
-            assertThat(row.tags().keySet())
-                    .as(meter.getName())
-                    .isEqualTo(meter.getTags().stream().map(Tag::getKey).collect(Collectors.toSet()));
-        }
-    }
-
-    @Test
-    void thePageHasTheValuesOfEveryTag() throws IOException {
-        Map<String, Documented> documented = documented();
-        for (Meter.Id meter : cluster.meters()) {
-            for (Tag tag : meter.getTags()) {
-                Set<String> values = Objects.requireNonNull(documented.get(meter.getName()))
-                        .tags()
-                        .get(tag.getKey());
-                boolean open = Set.of("error", "peer", "name", "method", "task").contains(tag.getKey());
-                assertThat(open || values.contains(tag.getValue()))
-                        .as("%s among %s of %s", tag, values, meter.getName())
-                        .isTrue();
-            }
-        }
-        assertThat(Objects.requireNonNull(documented.get("omnipaxos.leader.only"))
-                        .tags()
-                        .get("outcome"))
-                .isEqualTo(Arrays.stream(LeaderOnlyCalls.Outcome.values())
-                        .map(outcome -> outcome.name().toLowerCase(Locale.ROOT))
-                        .collect(Collectors.toSet()));
+    void thePageSaysWhatToWatchForInEveryMeter() throws IOException {
+        assertThat(table().rows())
+                .isNotEmpty()
+                .allSatisfy((name, row) -> assertThat(row.advice()).as(name).isNotEmpty());
     }
 
     @Test
@@ -170,7 +131,7 @@ class MetricsDocsTests {
                 .as(expression)
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(scraped).containsKey(name));
-        String outcomes = documented().values().stream()
+        String outcomes = table().rows().values().stream()
                 .flatMap(row -> Stream.of("outcome", "reason", "state")
                         .map(tag -> row.tags().getOrDefault(tag, Set.of())))
                 .flatMap(Set::stream)
@@ -187,34 +148,8 @@ class MetricsDocsTests {
         }
     }
 
-    private static Map<String, Documented> documented() throws IOException {
-        Map<String, Documented> rows = new LinkedHashMap<>();
-        for (String line : Files.readAllLines(DOCS.resolve("reference/metrics.md"))) {
-            String[] cells = line.split("\\|", -1);
-            if (cells.length == 8 && cells[1].strip().startsWith("`omnipaxos.")) {
-                String name = cells[1].strip().replace("`", "");
-                assertThat(cells[5].strip()).as("the meaning of %s", name).isNotEmpty();
-                assertThat(cells[6].strip()).as("what to do about %s", name).isNotEmpty();
-                rows.put(name, new Documented(cells[2].strip(), cells[3].strip(), tags(cells[4])));
-            }
-        }
-        return rows;
-    }
-
-    private static Map<String, Set<String>> tags(String cell) {
-        Map<String, Set<String>> tags = new TreeMap<>();
-        for (Matcher tag = TAG.matcher(cell); tag.find(); ) {
-            String values = Objects.toString(tag.group(2), "").strip();
-            tags.put(tag.group(1), new HashSet<>(List.of(values.split(",\\s*"))));
-        }
-        return tags;
-    }
-
-    private static String typeOf(Meter.Id meter) {
-        return switch (meter.getType()) {
-            case LONG_TASK_TIMER -> "long task timer";
-            default -> meter.getType().name().toLowerCase(Locale.ROOT);
-        };
+    private static MeterTable table() throws IOException {
+        return new MeterTable(Files.readString(DOCS.resolve("reference/metrics.md")));
     }
 
     private static Map<String, Set<String>> labelsByName(String scrape) {

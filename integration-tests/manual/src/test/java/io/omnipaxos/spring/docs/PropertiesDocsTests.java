@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -22,14 +21,8 @@ import tools.jackson.databind.node.ArrayNode;
 /** What an IDE shows of each property is complete, and the page of all properties says the same. */
 class PropertiesDocsTests {
 
-    private static final Path PAGE = Path.of("..", "docs", "reference", "properties.md");
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z.-]+)` \\| ([^|]+) \\| ([^|]+) \\|([^|]*)\\|$");
-
     private static Map<String, JsonNode> properties;
     private static JsonNode hints;
-
-    /** A row of the page. */
-    private record Documented(String defaultValue, String meaning) {}
 
     @BeforeAll
     static void read() throws IOException {
@@ -91,38 +84,7 @@ class PropertiesDocsTests {
     }
 
     @Test
-    void thePageListsEveryPropertyAndNoOther() throws IOException {
-        assertThat(documented().keySet()).containsExactlyElementsOf(properties.keySet());
-    }
-
-    @Test
-    void thePageHasEveryDefault() throws IOException {
-        Map<String, Documented> documented = documented();
-        assertThat(properties).allSatisfy((name, property) -> {
-            String shown = documented.get(name).defaultValue();
-            if (property.has("defaultValue")) {
-                assertThat(shown).as(name).isEqualTo("`" + valueOf(property) + "`");
-            } else {
-                assertThat(shown).as(name).isNotBlank();
-            }
-        });
-    }
-
-    private static String valueOf(JsonNode property) {
-        String value = property.path("defaultValue").asString();
-        boolean isAccess = property.path("type").asString().endsWith(".Access");
-        return isAccess ? value.replace('_', '-') : value;
-    }
-
-    private static Map<String, Documented> documented() throws IOException {
-        return ROW.matcher(Files.readString(PAGE))
-                .results()
-                .collect(Collectors.toMap(
-                        row -> row.group(1),
-                        row -> new Documented(row.group(2), row.group(3)),
-                        (one, other) -> {
-                            throw new AssertionError("twice on the page: " + one + ", " + other);
-                        },
-                        TreeMap::new));
+    void thePageIsGeneratedFromTheMetadata() throws IOException {
+        GeneratedPage.of("docs/reference/properties.md").assertHas(PropertyTables.of(properties.values()));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.state.ReplicatedLog;
 import java.io.IOException;
@@ -48,8 +49,8 @@ import tools.jackson.databind.json.JsonMapper;
 @ExtendWith(OutputCaptureExtension.class)
 class ElectionExampleTests {
 
-    private static final Path README = Path.of("..", "README.md");
-    private static final Path GUIDE = Path.of("..", "docs", "guide", "leader-election.md");
+    private static final Path README = Repository.file("README.md");
+    private static final Path GUIDE = Repository.file("docs/guide/leader-election.md");
 
     private final List<Integer> ports = FreePorts.find(5);
     private final Map<Integer, ConfigurableApplicationContext> nodes = new TreeMap<>();

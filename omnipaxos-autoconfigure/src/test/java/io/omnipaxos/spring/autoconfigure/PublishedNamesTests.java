@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.docs;
+package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -145,7 +145,7 @@ class PublishedNamesTests {
         }
     }
 
-    /** As on the page, which {@link MetricsDocsTests} compares with what is registered. */
+    /** As on the page, which {@code MetricsDocsTests} compares with what is registered. */
     private static void addMeters(Set<String> names) throws IOException {
         for (String line : Files.readAllLines(Path.of("..", "docs", "reference", "metrics.md"))) {
             String[] cells = line.split("\\|", -1);

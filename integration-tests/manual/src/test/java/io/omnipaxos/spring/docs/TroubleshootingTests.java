@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Every message that the page on troubleshooting quotes is one that the code can print. */
 class TroubleshootingTests {
 
-    private static final Path PAGE = Path.of("..", "docs", "operations", "troubleshooting.md");
+    private static final Path PAGE = Repository.file("docs/operations/troubleshooting.md");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\\\n]|\\\\.)*)\"");
 

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LinkTests {
 
     private static final Pattern METHOD = Pattern.compile("`(\\w+)#(\\w+)`");
-    private static final Path COMPARISON = Path.of("..", "docs", "guide", "comparison.md");
+    private static final Path COMPARISON = Repository.file("docs/guide/comparison.md");
 
     static List<Page> pages() throws IOException {
         return Page.all();

@@ -1,5 +1,5 @@
 # For "promtool test rules". In all of it node 1 is no longer scraped after minute 5.
-rule_files: [../../../../../docs/operations/alerts.yml]
+rule_files: [../../../../../../docs/operations/alerts.yml]
 evaluation_interval: 15s
 tests:
   - name: Node 1 leads on, and the others know it
