@@ -1,4 +1,4 @@
-# Three nodes of an application with Docker Compose; kubernetes.md explains it. Replace "app" and the image by yours.
+# Three nodes of an application with Docker Compose; embedded.md explains it. Replace "app" and the image by yours.
 x-node: &node
   image: registry.example.com/app:1.0.0
   restart: unless-stopped

@@ -13,7 +13,7 @@
     <artifactId>migration-examples</artifactId>
 
     <name>OmniPaxos Migration Examples</name>
-    <description>The code of docs/guide/migration.md and docs/guide/recipes.md, which its tests run</description>
+    <description>The code of the manual's migration guides and recipes, which its tests run</description>
 
     <properties>
         <tests.processes>${tests.processes.small-module}</tests.processes>

@@ -67,7 +67,10 @@ class PagesTests {
     }
 
     private static Set<Path> pages() {
-        return Set.of(DOCS.resolve("guide/migration.md"), DOCS.resolve("guide/recipes.md"));
+        return Set.of(
+                DOCS.resolve("guide/migration.md"),
+                DOCS.resolve("guide/alternatives.md"),
+                DOCS.resolve("reference/recipes.md"));
     }
 
     private static Iterable<String> blocks(Path page) throws IOException {

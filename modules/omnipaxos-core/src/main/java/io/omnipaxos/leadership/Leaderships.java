@@ -17,6 +17,10 @@ import java.util.Optional;
  *
  * <p>The prefix {@code omnipaxos.job:} is reserved for the keys of keyed jobs. They have no events or meters, and do
  * not count as names. The keys of each job are spread by themselves, up to 2,000 in a step.
+ *
+ * <p>Names are spread evenly by count. Rebalancing skips a name while work is running under it; a leader task does not count, and is
+ * interrupted. If no running node may take a name, it is vacant, which the health details report. Pods that share one configuration can
+ * select a list by host name, as in {@code omnipaxos.names.preferred=${placement.${HOSTNAME}:}} with {@code placement.app-0=invoices}.
  */
 public interface Leaderships {
 

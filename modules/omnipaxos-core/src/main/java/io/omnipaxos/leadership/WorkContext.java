@@ -37,6 +37,14 @@ import org.slf4j.LoggerFactory;
  *   <li>Micrometer's {@code ContextSnapshot} carries it under the key {@code omnipaxos.work}. With Reactor's automatic
  *       propagation, a {@code Flux.interval} therefore keeps the token of the work that subscribed to it.
  * </ul>
+ *
+ * <p>A Reactor pipeline in a blocking method inherits the context with {@code io.micrometer:context-propagation},
+ * {@code spring.reactor.context-propagation=auto} and {@code contextCapture()} before {@code subscribe()}. A coroutine does so with
+ * {@code runBlocking(WorkContextElement())}.
+ *
+ * <p>The fenced writes of a task that has inherited a lock's token are refused once the {@code @Exclusive} method has ended. Wait for the
+ * task, submit it after the commit, or detach it with {@code WorkContext.empty().wrap(task)}. A task's leader-only calls are refused once
+ * its leadership has ended, even if the same node leads again or its application context was restarted.
  */
 public final class WorkContext {
 

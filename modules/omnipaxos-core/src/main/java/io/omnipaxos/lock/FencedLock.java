@@ -34,6 +34,12 @@ import java.util.concurrent.CompletableFuture;
  * or in an inner transaction of another manager, it ends with the outer one. The check before the commit also covers a
  * lock that the transaction has acquired and not released. It follows the JPA flush and all synchronizations, if the
  * transaction manager is a bean.
+ *
+ * <h2>Lost locks</h2>
+ *
+ * <p>Close a lock even if it was lost with its session. Other callers in the same process cannot acquire its key until the lock is closed,
+ * its {@link #releaseAfter} has passed, or an operator releases it. A thread that has seen {@link #isHeld()} return false and requests the
+ * key again releases its lost lock.
  */
 public interface FencedLock extends AutoCloseable {
 

@@ -18,6 +18,8 @@ import java.util.concurrent.ExecutionException;
  * a session that is still being opened, as before the first leader is elected, until the append timeout plus one election timeout
  * after the call. Once opening the session has failed, the call fails as soon as its own timeout has passed, checked at
  * least every 250 ms.
+ *
+ * <p>A released key leaves no state. A request beyond the {@code omnipaxos.locks} limits fails with {@link LockException}.
  */
 public interface FencedLocks {
 

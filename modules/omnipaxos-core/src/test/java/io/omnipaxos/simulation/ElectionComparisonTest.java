@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The same faults with each election. {@code -Dseeds=50} runs that many seeds of each case and prints the table of
- * docs/measurements.md.
+ * docs/internals/benchmarks.md.
  */
 @QuietNodes
 class ElectionComparisonTest {

@@ -295,7 +295,7 @@ class GuaranteesTest {
     private static List<String> guarantees(boolean first) throws IOException {
         List<String> rows = new ArrayList<>();
         boolean selected = false;
-        for (String line : Files.readAllLines(Repository.file("docs/reference/guarantees.md"))) {
+        for (String line : Files.readAllLines(Repository.file("docs/internals/guarantees.md"))) {
             if (line.endsWith("| further assumption |")) {
                 selected = line.startsWith(FIRST_TABLE) == first;
             } else if (!line.startsWith("|")) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @QuietNodes
 class OverlappingFaultsTest {
 
-    /** In election timeouts, as stated in docs/reference/guarantees.md. */
+    /** In election timeouts, as stated in docs/internals/guarantees.md. */
     private static final double BOUND = 6;
 
     private static final int NODES = 5;

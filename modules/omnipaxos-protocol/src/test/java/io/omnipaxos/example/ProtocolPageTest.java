@@ -20,7 +20,7 @@ class ProtocolPageTest {
     @Test
     void theExampleRunsAsPastedAndPrintsWhatThePageShows(@TempDir Path directory)
             throws IOException, InterruptedException, URISyntaxException {
-        String page = Files.readString(repository().resolve("docs/guide/protocol.md"));
+        String page = Files.readString(repository().resolve("docs/internals/protocol.md"));
         String source = block(page, "java");
         Path file = Files.writeString(directory.resolve("ThreeNodes.java"), source);
         Path output = directory.resolve("output.txt");

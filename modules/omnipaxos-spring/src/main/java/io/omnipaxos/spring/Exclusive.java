@@ -25,7 +25,9 @@ import java.lang.annotation.Target;
  * <p>The call chain is the method's own thread, the operators of its {@code Mono} or {@code Flux}, and its coroutine
  * with that coroutine's children. Nested calls with the same key share the lock and its token, and fail if it is lost.
  * Parallel branches enter one at a time, each within its {@link #waitFor}. A nested call that outlives its caller keeps
- * the lock until it ends. Code that holds the key through {@code FencedLocks} is not part of the chain.
+ * the lock until it ends. Code that holds the key through {@code FencedLocks} is not part of the chain. As with
+ * {@code synchronized}, the thread includes a listener that the method calls or wakes there, unless that is an unconfined
+ * coroutine which calls a suspending function or a {@code Flow}.
  *
  * <p>A cancelled coroutine keeps the lock until it has completed, for which it needs its caller's dispatcher. So a
  * blocking call must not wait for that lock on the thread of the {@code runBlocking} that has cancelled it.
@@ -53,6 +55,19 @@ import java.lang.annotation.Target;
  * ended. A method that returns a {@code CompletionStage} waits on the calling thread, and holds the lock until the
  * stage completes. Its caller receives a stage that completes after the release; cancelling that one does not cancel
  * the work.
+ *
+ * <p>After a coroutine's cancellation, other calls of the same node wait a second for it, even without {@link #waitFor}. A {@code Mono}, a
+ * future or a response that it awaits can continue without the lock, unless it does so in {@code withContext(NonCancellable)}. Reactive
+ * transactions do not hold locks, so annotate the method that begins the transaction, or put {@code Mono.usingWhen} around it.
+ *
+ * <h2>Outages and responses</h2>
+ *
+ * <p>If the method ends while its lock is suspended, the call waits for the lock to resume, for up to 45 seconds, and otherwise throws
+ * {@link LockLostException}. The commit of a transaction that the lock protects waits in the same way. A fenced transaction does not wait:
+ * it commits unless its holder has been replaced.
+ *
+ * <p>Spring MVC and WebFlux respond to a taken lock with status 409, and to an unavailable one with 503, both with {@code Retry-After}. An
+ * {@code @ExceptionHandler} for exactly that exception replaces the response.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -62,7 +77,7 @@ public @interface Exclusive {
     /**
      * A SpEL expression for the key, such as {@code 'order-' + #id}. Arguments are available by name, and as {@code #p0} or
      * {@code #a0}. May contain <code>${...}</code> placeholders. Defaults to the name of the bean's class, a dot and the method's
-     * name.
+     * name, so state the former key when you rename either.
      *
      * <p>Overloads share the default key. Startup fails for wrong syntax, an unknown variable or a bean reference.
      * Arguments are never evaluated as expressions. A call fails with {@link IllegalArgumentException} if its key is
@@ -84,7 +99,10 @@ public @interface Exclusive {
 
     /**
      * Whether the method's JDBC and JPA transactions are fenced: none commits once a later holder of the key has begun a fenced
-     * transaction. Needs the table {@code omnipaxos_fence}. {@code omnipaxos.fencing.all-methods} fences all methods.
+     * transaction. Needs the table {@code omnipaxos_fence}. {@code omnipaxos.fencing.all-methods} fences all blocking methods.
+     *
+     * <p>A transaction whose lock is lost or released by an operator is aborted after a second, also in the middle of a statement. Its row
+     * locks then do not block the next holder.
      */
     boolean fenced() default false;
 

@@ -61,6 +61,59 @@ import java.lang.annotation.Target;
  * drain timeout, the work is cancelled and the subscriber receives {@code NotLeaderException}. Code that ignores the
  * cancellation is still fenced. A cancelled coroutine counts as running until it has completed, whereas a {@code Mono} or
  * {@code Flux} ends with its cancellation.
+ *
+ * <p>In WebFlux, the guard ends with the returned {@code Mono}, so it does not cover a streaming body inside a {@code ServerResponse}. A
+ * catch-all {@code @ExceptionHandler}, or a {@code WebExceptionHandler} with an order below -2, replaces the response with status 503. Each
+ * subscription or collection is a call of its own. Like {@code flowOn}, a guarded {@code Flow} runs ahead of its collector, so do the
+ * guarded work inside it. An endless {@code Flux} delays every handover by the drain timeout, so return it from a {@link WhileLeader}
+ * method instead. Avoid Kotlin's {@code Result} as the result of a suspending function in an annotated bean, because Spring's proxies can
+ * return it incorrectly.
+ *
+ * <h2>Callers</h2>
+ *
+ * <ul>
+ *   <li>Before the first election, work that every node triggers waits for a leader, at most for {@code omnipaxos.health.leaderless-after}.
+ *   <li>A runner never runs in a rolling update, because each node starts as a follower. Use {@link RunOnce}.
+ *   <li>Tasks that you schedule in XML or with a {@code TaskScheduler} must state {@link Otherwise#SKIP}.
+ *   <li>Application events are local, so on a follower {@code publishEvent} throws a leader-only listener's {@code NotLeaderException}. For
+ *       a {@code @TransactionalEventListener}, Spring only logs it. Store such tasks in a table that the leader reads.
+ *   <li>In a caller's transaction, the work commits after the method has returned, which a handover does not wait for. Annotate the method
+ *       that begins the transaction, or set {@link #fenced}.
+ *   <li>Self-invocation includes a method reference such as {@code this::settle}. Startup warns about the cases that it finds. Call through
+ *       another bean, or use {@code Leadership.call}.
+ *   <li>A call of a method with another {@link #name} succeeds only while the node holds both.
+ * </ul>
+ *
+ * <h2>Scheduled methods</h2>
+ *
+ * <ul>
+ *   <li>A time of day that daylight saving leaves out runs at the change, and a repeated one runs once. A cron expression with an asterisk
+ *       or a slash in its second, minute or hour continues through a repeated hour, so write an asterisk for every hour, not {@code 0-23}.
+ *   <li>While the leader's cron expression is {@code -}, the times are skipped, and not caught up. If the leader does not have the job at
+ *       all, as with a profile, they are missed.
+ *   <li>After a gap without a leader, the times within the grace period run in order. An overdue fixed rate or delay runs once,
+ *       immediately.
+ *   <li>With a period under ten seconds, the runs follow the leader's own timer. Timeouts, pauses and requested runs still work.
+ *   <li>If the method also has {@code @SchedulerLock}, ShedLock may have run a time that was due before the leader's process started, or
+ *       while the leader did not have the job. Such a time is skipped, and not caught up, unless a leader has recorded that it was still
+ *       waiting to run.
+ *   <li>Prototype beans, one-time tasks and the tasks of a {@code SchedulingConfigurer} have no record and no timeout, so a failover can
+ *       lose their times. They also block the scheduler's thread until the first election. Use a keyed job.
+ *   <li>Recorded runs reach the {@code TaskScheduler} through {@code schedule(Runnable, Trigger)}, also for rates and delays. Startup warns
+ *       about a scheduler that overrides only the periodic methods.
+ *   <li>If the scheduler calls a fenced job once per tenant, a rerun cannot tell which tenants have committed. Use a keyed job.
+ * </ul>
+ *
+ * <h2>Changing a job</h2>
+ *
+ * <ul>
+ *   <li>A new job, expression or zone applies from its deployment, so its earlier times are not reported as missed. Times that were due
+ *       under the former expression and have not run count as missed or skipped. If the method had several expressions, such a time can go
+ *       unreported once another expression has started a later run.
+ *   <li>Another period counts from the last run.
+ *   <li>A renamed bean or method is a new job, and is not paused, unless {@link #job} has the former name.
+ *   <li>The record of a removed job is deleted after 30 days.
+ * </ul>
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -119,6 +172,11 @@ public @interface LeaderOnly {
      *
      * <p>A run continues through an outage that only suspends its lease. If it outlives its token, the job waits for it on every
      * node, for as long as its node is in contact: until it ends, times out, or is cancelled.
+     *
+     * <p>An abandoned run keeps its thread, its pooled connection, the locks of unfenced transactions and any {@link Exclusive} lock.
+     * Before the token rises, all other work of that leadership must finish or be interrupted, so give a job that may hang its own
+     * {@link #name}. Only a {@code ThreadPoolTaskScheduler} and {@code Executors.newScheduledThreadPool} get the spare thread. The tasks of
+     * another scheduler may wait for that run, and a warning at startup names it.
      */
     String timeout() default "";
 
@@ -149,7 +207,7 @@ public @interface LeaderOnly {
      * A checked exception therefore rolls it back, unless {@code noRollbackFor} names it. Needs the table {@code omnipaxos_fence}.
      *
      * <p>If a class is fenced, so are its methods, even those with their own annotation.
-     * {@code omnipaxos.fencing.all-methods} fences all methods.
+     * {@code omnipaxos.fencing.all-methods} fences all blocking methods. Suspending and reactive ones cannot be fenced.
      *
      * <p>Each attempt of {@code @Retryable} and each rerun checks the stored time. Runs are identified by job and time,
      * so two rates of one method that are due at the same millisecond commit once.
@@ -158,6 +216,10 @@ public @interface LeaderOnly {
      * without {@code @Transactional}, it is current from the start on the default transaction manager's database,
      * unless that is a routing data source. The transactions of nested leader-only or exclusive methods must pass all
      * enclosing fences.
+     *
+     * <p>After an exception that {@code noRollbackFor} names, a job's transaction commits without storing the time, so a rerun calls the
+     * method again. No time is stored for a direct call or an unrecorded run. A run that was stopped or interrupted after its method
+     * returned may have committed. After-commit callbacks can be lost, and the tasks that they submit are not part of the run.
      */
     boolean fenced() default false;
 

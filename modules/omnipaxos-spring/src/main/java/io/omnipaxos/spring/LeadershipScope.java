@@ -22,6 +22,8 @@ import org.springframework.context.annotation.ScopedProxyMode;
  * <p>Each named leadership has its own instance. Within nested leaderships, the innermost one applies.
  *
  * <p>The bean is injected as a proxy, so its class must not be final.
+ *
+ * <p>Because it is created on first use, inject it into a singleton that has the {@code @Scheduled} methods.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

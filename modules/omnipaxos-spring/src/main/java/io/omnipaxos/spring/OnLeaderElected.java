@@ -28,6 +28,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * complete. A bean that is initialized again on the leader, as Spring Cloud's refresh does with
  * {@code @ConfigurationProperties} beans, is revoked and then elected again. Without an {@link OnLeaderRevoked} method,
  * it is elected only once for each leadership.
+ *
+ * <p>The events {@link LeaderElectedEvent}, {@link LeaderRevokedEvent} and {@link LeaderChangedEvent} correspond to the callbacks. Those of
+ * a named leadership begin with {@code Named}.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

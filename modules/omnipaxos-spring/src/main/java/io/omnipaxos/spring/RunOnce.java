@@ -36,6 +36,14 @@ import java.lang.annotation.Target;
  *   <li>is also {@link LeaderOnly} or {@link Exclusive}, or has the id of another method.
  * </ul>
  *
+ * <p>The background thread has neither the caller's transaction nor its thread-local state. A later call with {@link #waitFor} first waits
+ * for the skipped id. Any call that succeeds completes the id, so filter events with {@code @EventListener(condition = ...)}. After
+ * catching {@code InterruptedException}, restore the flag, so that the return does not count as a success.
+ *
+ * <p>The endpoint lists the ids. The work runs again after the action {@code forget-run-once}, the restore of an earlier backup, or a
+ * restart with in-memory storage. The reserved map {@code omnipaxos.run-once} keeps 10,000 ids, and nodes confirm those in their code at
+ * startup and daily. When it is full, a new id replaces one that no node has confirmed for 90 days, or else is refused.
+ *
  * @see RunOnceTasks
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

@@ -36,6 +36,30 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>Any other method must return {@code void}. It must belong to a singleton, and may take a {@link io.omnipaxos.leadership.Leadership} and a
  * {@link io.omnipaxos.leadership.Tenure}, in any order. It cannot be transactional: give each unit of work its own transaction.
+ *
+ * <p>It cannot be asynchronous or scheduled either, and cannot have another annotation of this package. Its bean is created at startup even
+ * if it is lazy.
+ *
+ * <h2>Units of work</h2>
+ *
+ * <p>A unit is the open transaction, {@link LeaderOnly} call or {@code Leadership.run}. A batch that the task sends to another system
+ * within one unit is not sent twice in a handover, if the loop checks the interrupt before the next one. A {@code finally} block can still
+ * write a checkpoint to a replicated map. In a coroutine, wrap other steps that belong together in {@code withContext(NonCancellable)}.
+ *
+ * <p>A unit is cut short two seconds before the drain timeout, or if it is blocked for three seconds, as on {@code LISTEN}. The task's
+ * first unit, and one that is older than 30 seconds, get only those three seconds. The {@link OnLeaderRevoked} methods of the task's own
+ * bean follow the unit, and those of other beans can run during it.
+ *
+ * <h2>Tasks that fail or do not stop</h2>
+ *
+ * <p>A task is identified by its bean and method, as in {@code outboxRelay.relay}. After three failures in a row, it is in the health
+ * detail {@code failingTasks} and has the problem {@code TASK_FAILING}. That ends, and the restart delay is reset, after a minute without a
+ * failure. The node keeps the leadership meanwhile.
+ *
+ * <p>A task that still runs three seconds after the loss of the lease or the end of a handover is in {@code stuckTasks}, and has the
+ * problem {@code TASK_STUCK}. It is interrupted again every second, and the log shows its stack. Its node is then the last choice for that
+ * leadership, so restart it. A read from a socket ignores interrupts; give it a timeout, or close the socket in an {@link OnLeaderRevoked}
+ * method.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

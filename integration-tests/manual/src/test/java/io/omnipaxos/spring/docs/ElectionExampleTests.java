@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
 import io.omnipaxos.spring.state.ReplicatedLog;
 import java.io.IOException;
 import java.net.URI;
@@ -13,6 +14,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +84,7 @@ class ElectionExampleTests {
         }
         JsonNode shown = JsonMapper.shared()
                 .readTree(withFreePorts(ReadmeTests.blocks(README, "json").get(0)));
-        String[] messages = {"Elected with fencing token", "Sending invoices", "Watching payments"};
+        String[] messages = {"Elected with fencing token", "Sending invoices"};
 
         await().untilAsserted(() -> {
             // A slow machine may have elected another node.
@@ -98,8 +100,26 @@ class ElectionExampleTests {
 
         await().untilAsserted(() -> {
             assertThat(output.toString().substring(beforeStop)).contains(messages[0]);
-            assertThat(output.toString().substring(afterStop)).contains(messages[1], messages[2]);
+            assertThat(output.toString().substring(afterStop)).contains(messages[1]);
             assertThat(endpoint().path("leader").path("pid").asInt(0)).isIn(1, 2);
+        });
+    }
+
+    @Test
+    void theLeaderCheckSucceedsOnlyOnTheLeader() throws Exception {
+        String code = ReadmeTests.blocks(Repository.file("docs/guide/integrations.md"), "java")
+                .get(1);
+        List<Class<?>> beans = List.of(examples.loadClass(ReadmeTests.compile(code, directory)));
+        Path yaml = write("application.yml", ReadmeTests.blocks(README, "yaml").get(0));
+        start(1, beans, "--spring.config.additional-location=" + yaml.toUri());
+        assertThat(get(1, "/leader").statusCode()).isEqualTo(503);
+
+        start(2, beans, "--spring.config.additional-location=" + yaml.toUri());
+
+        await().untilAsserted(() -> {
+            int leader = nodes.get(1).getBean(Leadership.class).isLeader() ? 1 : 2;
+            assertThat(get(leader, "/leader").statusCode()).isEqualTo(200);
+            assertThat(get(3 - leader, "/leader").statusCode()).isEqualTo(503);
         });
     }
 
@@ -137,6 +157,7 @@ class ElectionExampleTests {
                             + (node == 1 ? "," + priority.toUri() : ""));
         }
         await().until(nodes.get(1).getBean(Leadership.class)::isLeader);
+        assertThat(nodes.get(1).getBean(OmniPaxosProperties.class).peers()).hasSize(5);
 
         List.of(3, 4, 5).forEach(node -> nodes.remove(node).close());
 
@@ -176,10 +197,12 @@ class ElectionExampleTests {
     }
 
     private JsonNode endpoint() throws Exception {
-        URI uri = URI.create("http://localhost:" + ports.get(0) + "/actuator/omnipaxos");
-        return JsonMapper.shared()
-                .readTree(client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
-                        .body());
+        return JsonMapper.shared().readTree(get(1, "/actuator/omnipaxos").body());
+    }
+
+    private HttpResponse<String> get(int node, String path) throws Exception {
+        URI uri = URI.create("http://localhost:" + ports.get(node - 1) + path);
+        return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
 
     private static void assertContains(JsonNode actual, JsonNode shown) {

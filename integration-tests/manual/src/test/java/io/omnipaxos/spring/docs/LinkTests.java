@@ -13,12 +13,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the pages link to is there: files, headings, and tests by their names. */
 class LinkTests {
 
     private static final Pattern METHOD = Pattern.compile("`(\\w+)#(\\w+)`");
-    private static final Path COMPARISON = Repository.file("docs/guide/comparison.md");
+    private static final Path COMPARISON = Repository.file("docs/guide/alternatives.md");
 
     static List<Page> pages() throws IOException {
         return Page.all();
@@ -61,6 +62,31 @@ class LinkTests {
         return file.endsWith(type + ".java")
                 && Files.exists(file)
                 && Files.readString(file).contains("void " + method + "(");
+    }
+
+    /** Messages, alert rules and manifests of earlier releases name these pages. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "guide/migration.md",
+                "reference/metrics.md",
+                "operations/database.md",
+                "operations/kubernetes.md"
+            })
+    void aPageThatAReleaseNamesStillExists(String page) {
+        assertThat(Repository.file("docs/" + page)).exists();
+    }
+
+    @Test
+    void theIndexLinksToEveryPage() throws IOException {
+        Page index = Page.read(Repository.file("docs/README.md"));
+
+        assertThat(Page.all().stream().map(Page::file))
+                .filteredOn(file -> file.startsWith(Repository.file("docs")) && !file.equals(index.file()))
+                .isSubsetOf(index.links().stream()
+                        .filter(Page.Link::isRelative)
+                        .map(index::resolve)
+                        .toList());
     }
 
     @Test

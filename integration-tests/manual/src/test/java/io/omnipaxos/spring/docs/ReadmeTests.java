@@ -94,6 +94,7 @@ class ReadmeTests {
     @Test
     void theDemoStartsWithOneCommandThatShowsProgress() throws IOException {
         assertThat(blocks(README, "sh").get(0).lines())
+                .filteredOn(line -> line.contains("demo") && !line.startsWith("#"))
                 .singleElement()
                 .asString()
                 .startsWith("./mvnw ")
@@ -138,7 +139,7 @@ class ReadmeTests {
     }
 
     @Test
-    void theClusterProfileIsOneOfThreeNodesOnOneMachine() throws IOException {
+    void theExampleIsOneOfThreeNodesOnOneMachine() throws IOException {
         StandardEnvironment environment = environment(threeNodes());
 
         OmniPaxosProperties properties = bind(environment);
@@ -152,15 +153,41 @@ class ReadmeTests {
 
     /** As in a test that starts the whole application. */
     @Test
-    void theClusterProfileNeedsNoVariable() throws IOException {
+    void theExampleNeedsNoVariable() throws IOException {
         StandardEnvironment environment = environment(threeNodes(), Map.of());
 
         assertThat(bind(environment).pid()).isEqualTo(1);
         assertThat(environment.getProperty("server.port", Integer.class)).isEqualTo(8081);
     }
 
+    @Test
+    void theExampleStaysValidWithTwoMoreNodes() throws IOException {
+        Map<String, Object> more =
+                Map.of("omnipaxos.peers.4", "http://localhost:8084", "omnipaxos.peers.5", "http://localhost:8085");
+
+        assertThat(bind(environment(threeNodes(), more)).peers()).hasSize(5);
+    }
+
+    @Test
+    void theQuorumSizesOfTheExampleAreValidWithoutTheirCommentSigns() throws IOException {
+        String yaml = threeNodes().replace("\n  # ", "\n  ");
+
+        assertThat(bind(environment(yaml)).flexibleQuorum()).isEqualTo(new OmniPaxosProperties.FlexibleQuorum(2, 2));
+    }
+
+    @Test
+    void theGuidesNameNoEarlierReleaseOrFeatureLevel() throws IOException {
+        assertThat(Page.all())
+                .filteredOn(page -> page.file().startsWith(DOCS.resolve("guide"))
+                        || page.file().startsWith(DOCS.resolve("operations")))
+                .isNotEmpty()
+                .allSatisfy(page -> assertThat(String.join(" ", page.prose()))
+                        .as("%s; move that to the compatibility page", page.file())
+                        .doesNotContainPattern("\\b0\\.\\d+\\.0\\b|[Ff]eature level"));
+    }
+
     private static String threeNodes() throws IOException {
-        return blocks(GETTING_STARTED, "yaml").get(1);
+        return blocks(README, "yaml").get(0);
     }
 
     private static StandardEnvironment environment(String yaml) throws IOException {

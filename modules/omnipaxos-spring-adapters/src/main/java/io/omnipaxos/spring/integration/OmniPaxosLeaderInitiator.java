@@ -41,6 +41,11 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
  *
  * <p>{@link Context#yield()} revokes the role. The only candidate is then granted it again; with the test kit, call
  * {@code elect(role)}.
+ *
+ * <p>Unlike with {@code LockRegistryLeaderInitiator}, {@code Context.isLeader()} checks the lease at each call, and a {@code Candidate}
+ * that blocks in {@code onGranted} is treated like a callback that does not return. A role runs on the same node as {@code @LeaderOnly}
+ * methods of that name, and can move without a failure when names are rebalanced. There are no setters for the heartbeat, busy wait,
+ * executor, phase or event publisher.
  */
 public final class OmniPaxosLeaderInitiator
         implements SmartLifecycle, InitializingBean, ApplicationEventPublisherAware {

@@ -37,6 +37,16 @@ import org.springframework.util.Assert;
  * <p>The interruptible methods throw if the thread is interrupted before the call, or while it waits for another holder. An interrupt
  * does not end their first attempt. If that gets the lock, the interrupt takes effect at the unlock, or after one second.
  * When the context stops, pollers first finish their current message.
+ *
+ * <p>To share the keys with {@code @Exclusive} methods, pass an empty prefix. The registry needs no expiry of keys, and offers no
+ * conditions, {@code DistributedLock} or {@code RenewableLockRegistry}. The locks of equal keys are not the same object, so do not
+ * synchronize on them. During an outage, an attempt can take several seconds, and {@code unlock()} first waits for the lock to resume.
+ *
+ * <p>Spring Integration stops a poller with an interrupt. So if the registry was used, a shutdown first pauses the polled sources of the
+ * default phase, and gives the threads that have used it five seconds to finish their polls. Consumers of queues are paused last, and only
+ * if such a thread is handling a queued message. With a new thread for each poll, the shutdown does not wait for a message that has not yet
+ * reached its lock. A poller that a role or your code stops is not paused, and the next lock of its batch throws
+ * {@code InterruptedException}, as with any registry. Make such a poller transactional, or let it take one message per poll.
  */
 public final class OmniPaxosLockRegistry implements LockRegistry<Lock> {
 

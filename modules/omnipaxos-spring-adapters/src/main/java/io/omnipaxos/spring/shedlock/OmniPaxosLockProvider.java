@@ -31,6 +31,18 @@ import org.springframework.context.SmartLifecycle;
  * {@link LockException} while the log is unavailable, and the lock then stays valid. An expired lock
  * becomes free one write after its limit, because its holder releases it through the log. ShedLock's {@code
  * ClockProvider} is ignored.
+ *
+ * <p>With ShedLock 5, 6 or 7, an application that has {@code @EnableSchedulerLock} and no {@code LockProvider} bean gets this provider.
+ * Changing the provider in one rolling update is not safe; deploy a {@link MigratingLockProvider} in between.
+ *
+ * <p>Names are case-sensitive, and limited by {@code omnipaxos.locks.max-key-length}. If {@code lockAtMostFor} passes before a surrounding
+ * transaction completes, its commit fails. In an outage, the job does not run, and an unlock takes effect when the outage ends. After a
+ * crash, a lock stays taken until {@code lockAtMostFor} has passed by the nodes' wall clocks, or an operator releases it. These jobs have
+ * no run record unless they are adopted.
+ *
+ * <p>Locks work during bean initialization. In embedded mode, that needs {@code omnipaxos.transport.port}, or nodes that start together
+ * have no quorum yet. In database mode, the node starts after Flyway and Liquibase, so it cannot guard them. If the cluster is unavailable,
+ * the exception fails the startup.
  */
 public final class OmniPaxosLockProvider implements ExtensibleLockProvider, SmartLifecycle {
 

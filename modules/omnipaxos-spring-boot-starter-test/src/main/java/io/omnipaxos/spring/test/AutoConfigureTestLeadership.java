@@ -30,6 +30,19 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  *
  * <p>The production configuration can stay, even with unreachable peers or unresolved placeholders in {@code omnipaxos}
  * properties. Other placeholders need a default.
+ *
+ * <h2>All tests with the test starter</h2>
+ *
+ * <p>The test starter overrides your configuration files with embedded mode and in-memory storage, so that cached contexts do not compete
+ * for data. It also replaces a secret whose variable exists only in production. To test another mode or storage, set it in
+ * {@code @SpringBootTest(properties = ...)}, {@code @TestPropertySource}, {@code @DynamicPropertySource}, a system property or the
+ * environment.
+ *
+ * <p>A context that Spring's cache pauses keeps its data, and skips the cron times in between. A {@code @MockitoBean} or {@code @TestBean}
+ * that replaces a leader-only bean is not guarded.
+ *
+ * <p>Tests can share a database with a running application, because their fencing rows have the cluster id with the suffix {@code .test}. A
+ * test that selects database mode or persistent storage uses the application's rows instead.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

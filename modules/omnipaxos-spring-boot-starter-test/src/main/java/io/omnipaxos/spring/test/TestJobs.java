@@ -19,6 +19,9 @@ import org.springframework.core.io.support.SpringFactoriesLoader.ArgumentResolve
  * <p>A run publishes no events. The methods for keyed jobs call the key supplier on the test's thread, so it sees the
  * test's transaction and needs no refresh. The node also polls the supplier in the background, so do not count its
  * calls.
+ *
+ * <p>In a transactional test such as {@code @DataJpaTest}, the rerun of a fenced job needs
+ * {@code @Transactional(propagation = NOT_SUPPORTED)}.
  */
 public final class TestJobs {
 

@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To test that a fenced transaction is refused, call {@link #elect()} again during the transaction, and run a fenced
  * method on another thread.
+ *
+ * <p>Wait for a task's effects, for example with Awaitility. A request for a lock that is held elsewhere waits in real time, so use a
+ * placeholder for {@code waitFor}, and shorten it in tests. Parallel test classes that share a context need the same {@code @ResourceLock}.
+ * Tokens start at 1 in each context; if contexts share a database or Redis that is fenced by hand, reset its tokens before each test.
  */
 public final class TestLeadership implements Leadership, AutoCloseable {
 

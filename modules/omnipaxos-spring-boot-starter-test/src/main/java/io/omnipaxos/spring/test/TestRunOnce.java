@@ -7,6 +7,8 @@ import io.omnipaxos.internal.once.RunOnceRunner;
 /**
  * Controls the ids of {@link io.omnipaxos.spring.RunOnce} work in a test with {@link AutoConfigureTestLeadership}. Each
  * test begins with the ids that were completed during context startup. Ids are given with their placeholders resolved.
+ *
+ * <p>To keep startup work from running, call {@link #markCompleted} in a {@code @Bean} method of a {@code @TestConfiguration}.
  */
 public final class TestRunOnce {
 

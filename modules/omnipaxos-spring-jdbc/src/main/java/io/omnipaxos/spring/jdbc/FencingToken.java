@@ -18,6 +18,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>The statements for Oracle and SQL Server are tested with emulated drivers only. On Oracle, {@code resource} is a
  * reserved word, so create the table as
  * {@code fencing_token ("RESOURCE" varchar2(200) primary key, token number(19) not null)}.
+ *
+ * <p>To guard a transaction on any relational database, create the table
+ * {@code fencing_token (resource varchar(200) primary key, token bigint not null)}, and call {@link #claim} before the first read.
  */
 public final class FencingToken {
 

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A crash at that moment loses the event, and an interruption is occasionally reported by two nodes. Listeners run
  * one after another. A slow listener delays no job, and its exception is logged.
+ *
+ * <p>The events are {@link JobFailedEvent}, {@link JobTimedOutEvent}, {@link JobInterruptedEvent} and {@link JobMissedEvent}. Missed times
+ * are reported only when the job has a leader again.
  */
 public interface JobEvent {
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A key is also invalid if it is listed with two schedules, or is blank, not valid Unicode or longer than
  * {@link #MAX_LENGTH}. An invalid key keeps its record.
+ *
+ * <p>Unlike in Quartz, weekday 1 is Monday. The shortest fixed rate or delay is one second.
  */
 public final class JobKey {
 

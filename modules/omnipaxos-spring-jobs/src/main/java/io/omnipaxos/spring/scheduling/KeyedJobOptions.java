@@ -105,6 +105,9 @@ public final class KeyedJobOptions {
      * <p>The transaction is one of the default manager. {@code @Transactional} methods join it, and any exception rolls
      * it back, including a checked one. Without {@link #around}, startup fails on a routing data source or with
      * Hibernate's multi-tenancy properties, and warns on a data source of an unknown type.
+     *
+     * <p>The concurrency stays two below the size of the connection pool. With several such jobs, make the pool larger than the sum of
+     * their concurrency.
      */
     public KeyedJobOptions transactional() {
         KeyedJobOptions copy = fenced();

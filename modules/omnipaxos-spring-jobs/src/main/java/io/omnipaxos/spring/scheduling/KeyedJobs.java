@@ -14,6 +14,30 @@ import java.util.function.Supplier;
  * only the latest can still run.
  *
  * <p>Meters are per job. Of each kind of message about keys, five a minute are logged, and the others at DEBUG.
+ *
+ * <h2>Schedules</h2>
+ *
+ * <p>A new or changed schedule applies once the node that runs the key has read it, and an earlier time neither runs nor counts as missed.
+ * If a run may be due before the next refresh, use {@link JobKey#at}. Changing a schedule does not repeat a time that has started. A due
+ * time that has not started when its schedule changes or its key is removed does not run. Daylight saving is handled as for other jobs.
+ *
+ * <p>A key that waits for a thread still runs after a restart or outage of any length, unless its next time has become due. Waiting causes
+ * no write, and the key is not reported as overdue while its node keeps starting other keys. A crash interrupts all runs whose start is
+ * recorded, even if their handler was not called yet. Runs of one key overlap only if one is abandoned or its node is silent.
+ *
+ * <h2>The supplier</h2>
+ *
+ * <p>It is called without a transaction. The record of an unlisted key is deleted after the removal delay, which is the longer of
+ * {@code omnipaxos.scheduling.key-removal-delay} and four refresh intervals. The supplier must not read from a cache or replica that is
+ * older than half of that. A key that returns later is new, so a {@link JobKey#at} runs again. A supplier that throws or hangs is reported
+ * as a problem.
+ *
+ * <h2>Limits</h2>
+ *
+ * <p>An idle key with a full history takes about 2 kB of heap on every node, and more if its text is long or no other key has its cron
+ * expression. {@code omnipaxos.scheduling.max-keys} applies to each job, so several large jobs need enough heap for all their keys
+ * together. Keyed jobs need run records, and with {@code omnipaxos.enabled=false} nothing is called. A keyed job that replaces a scheduled
+ * method needs another name than that method's job.
  */
 public interface KeyedJobs {
 

@@ -240,6 +240,10 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      * by other advice or missed. Some keys are {@linkplain KeyReruns#leftOut() left out}. The requests are written in batches, and if this
      * node stops meanwhile, the remaining keys need another call.
      *
+     * <p>A key is left out if it has succeeded for a later time, is paused individually, or has a run that is in progress, requested, or
+     * due within two seconds. A pause of the whole job does not stop the reruns, which observe its concurrency. Earlier times need
+     * {@link #rerun}. A batch has 100 requests; repeat the call also if the cluster loses its leader meanwhile.
+     *
      * @return completes when all requests are committed; fails with {@link IllegalArgumentException} if there is no such keyed job,
      *     {@link IllegalStateException} below feature level 3 or during the same call on this node, or
      *     {@link io.omnipaxos.node.AppendException}
@@ -264,6 +268,8 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      * Asks the job's leader to stop the runs that are in progress, as a timeout does. The schedule continues. Also ends a
      * {@linkplain JobWait wait} for the run of a silent node. A run without a record can be
      * cancelled only on its own node.
+     *
+     * <p>The exception of a cancelled run does not reach Spring's error handlers.
      *
      * @return completes when the request is committed; fails with {@link IllegalArgumentException} for an unknown job,
      *     {@link IllegalStateException} if no run is in progress or below feature level 3, or

@@ -22,6 +22,14 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
  * leader's first write needs free memory. Each client's latest writes are recorded for ten minutes, so that a command
  * that the driver resends runs once. It can run twice if the Redis user cannot access those keys, or if a script only
  * deletes while Redis is out of memory.
+ *
+ * <p>Pipelines and transactions are rejected; for several atomic writes, pass a script to {@link FencedResource#execute}. After
+ * {@link FencedResource#claim}, read the state from the master. A call of the bean times out after half of
+ * {@code omnipaxos.handover.drain-timeout}. The application's own retry is a new write.
+ *
+ * <p>A flush, an {@code allkeys-} eviction policy or a failover to a stale replica loses tokens. The Redis user needs {@code ~omnipaxos:*},
+ * {@code +eval}, {@code +evalsha}, {@code +get}, {@code +set}, {@code +hget}, {@code +hset}, {@code +pexpire}, and the application's own
+ * keys and commands.
  */
 public final class FencedRedisOperations {
 

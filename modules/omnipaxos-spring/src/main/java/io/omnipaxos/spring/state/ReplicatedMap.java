@@ -18,6 +18,25 @@ import java.util.concurrent.CompletableFuture;
  * <p>A write fails with {@link MapLimitException} if it is too large or the map is full. A value that cannot be decoded
  * causes an {@link UndecodableValueException} only when that value is accessed.
  *
+ * <p>In embedded mode, a call waits up to two election timeouts for a leader. {@link #putIfAbsent} and {@link #replace} are safe to retry.
+ * A write outside leader-only work has no token, and is accepted on every node.
+ *
+ * <h2>Values</h2>
+ *
+ * <p>Values are text, JSON written with the application's mapper, or whatever a {@link ValueCodec} writes. Consecutive releases of the
+ * application read each other's values. Missing optional and unknown properties are accepted, but a release that rewrites a value drops
+ * those that it does not know. An unreadable value is retained.
+ *
+ * <h2>Limits</h2>
+ *
+ * <p>The {@code omnipaxos.map} limits can change in a rolling update. A map that exceeds a lowered limit can only shrink.
+ *
+ * <p>{@code omnipaxos.map.max-total-size} limits the state, so set it for the node with the smallest heap. The state is the bytes of the
+ * values, plus 2 for each character of the keys and map names, 144 for each entry and 256 for each map. Besides the application and the
+ * state, the heap must hold 32 times {@code omnipaxos.transport.max-message-size}, and the old values that a snapshot or a listener still
+ * needs, which at worst equal the state. In-memory storage also keeps the log and the snapshots in the heap. A node that restores a
+ * snapshot above 4 MB first releases its unwatched entries, and a read at that moment fails with {@code OVERLOADED}.
+ *
  * @param <V> the type of the values; keys are strings
  */
 public interface ReplicatedMap<V> {

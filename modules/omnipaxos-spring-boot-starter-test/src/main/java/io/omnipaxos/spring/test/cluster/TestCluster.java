@@ -40,6 +40,9 @@ import org.springframework.util.Assert;
  * <p>The cluster always controls {@code omnipaxos.pid}, peers, storage and transport. JMX and the global meter registry
  * are disabled, so that nodes do not share them. With web servers, set {@code management.server.port} to 0 if the
  * application uses it.
+ *
+ * <p>Test annotations such as {@code @MockitoBean} do not affect these contexts; pass another configuration class to
+ * {@link Builder#application} instead.
  */
 public final class TestCluster implements AutoCloseable {
 
