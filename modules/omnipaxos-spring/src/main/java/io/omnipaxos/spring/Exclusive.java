@@ -35,7 +35,8 @@ import java.lang.annotation.Target;
  * <h2>Work after the commit</h2>
  *
  * <p>The callbacks that follow a commit or rollback, such as a {@code @TransactionalEventListener}, run under the lock. The
- * tasks and {@code @Async} methods that they submit do not inherit it, and are not fenced by it. One that takes the same
+ * tasks and {@code @Async} methods that they submit, such as Spring Modulith's {@code @ApplicationModuleListener},
+ * do not inherit it, and are not fenced by it. One that takes the same
  * key itself waits for at least ten seconds, regardless of {@link #waitFor}, because its submitter still has the lock.
  *
  * <h2>Order with other advice</h2>

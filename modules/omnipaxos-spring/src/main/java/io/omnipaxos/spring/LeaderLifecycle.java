@@ -34,7 +34,8 @@ import java.lang.annotation.Target;
  *
  * <h2>Message listeners</h2>
  *
- * <p>This also applies to a listener container that is declared as such a bean. A handover waits for the running call, at most for
+ * <p>These rules apply to the container of a leader-only listener, and to one that is declared as such a bean.
+ * A handover waits for the running call, at most for
  * {@code omnipaxos.callback.revoke-timeout}. If the lease is not held when a call ends, the message is delivered again even if the call
  * succeeds. Error handling cannot discard a returned message, but a recoverer may still see the call that was running when the lease was
  * lost. One leader-only {@code @KafkaHandler} or {@code @RabbitHandler} makes its whole class leader-only. With

@@ -63,7 +63,8 @@ import java.lang.annotation.Target;
  * {@code Flux} ends with its cancellation.
  *
  * <p>In WebFlux, the guard ends with the returned {@code Mono}, so it does not cover a streaming body inside a {@code ServerResponse}. A
- * catch-all {@code @ExceptionHandler}, or a {@code WebExceptionHandler} with an order below -2, replaces the response with status 503. Each
+ * catch-all {@code @ExceptionHandler}, or a {@code WebExceptionHandler} with an order below -2, takes precedence over the 503 response, so
+ * rethrow {@code NotLeaderException} there. Each
  * subscription or collection is a call of its own. Like {@code flowOn}, a guarded {@code Flow} runs ahead of its collector, so do the
  * guarded work inside it. An endless {@code Flux} delays every handover by the drain timeout, so return it from a {@link WhileLeader}
  * method instead. Avoid Kotlin's {@code Result} as the result of a suspending function in an annotated bean, because Spring's proxies can

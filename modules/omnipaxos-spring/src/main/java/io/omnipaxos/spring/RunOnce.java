@@ -67,7 +67,8 @@ public @interface RunOnce {
 
     /**
      * Whether the method's JDBC and JPA transactions are fenced. The transaction of a {@code @Transactional} method then commits
-     * once for the id, even if its node crashes before the id is recorded. Needs the tables of fenced transactions.
+     * once for the id, even if its node crashes before the id is recorded. The caller must have no transaction for that.
+     * Needs the table of fenced transactions.
      */
     boolean fenced() default false;
 }
