@@ -59,7 +59,8 @@ import java.lang.annotation.Target;
  * the method, its operators and its child coroutines, but not in operators that the caller appends. The operators of a
  * {@code Mono} that a {@code suspend} function awaits have it only with Reactor's automatic context propagation. At the
  * drain timeout, the work is cancelled and the subscriber receives {@code NotLeaderException}. Code that ignores the
- * cancellation is still fenced. A cancelled coroutine counts as running until it has completed, whereas a {@code Mono} or
+ * cancellation still has its old token, so replicated maps reject its writes.
+ * A cancelled coroutine counts as running until it has completed, whereas a {@code Mono} or
  * {@code Flux} ends with its cancellation.
  *
  * <p>In WebFlux, the guard ends with the returned {@code Mono}, so it does not cover a streaming body inside a {@code ServerResponse}. A
