@@ -97,6 +97,24 @@ class NamedLeadershipTests {
     }
 
     @Test
+    void namedWorkThatAsksForTheClustersLeaderIsWarnedOnce(CapturedOutput output) {
+        billing.run(context -> {
+            Leadership leadership = context.getBean(Leadership.class);
+            Billing bean = context.getBean(Billing.class);
+            held(context, "reports");
+            await().until(leadership::isLeader);
+            bean.unnamed(leadership::isLeader);
+            bean.report(() -> bean.unnamed(leadership::isLeader));
+            assertThat(output).doesNotContain("isLeader() of the Leadership bean");
+
+            bean.report(leadership::isLeader);
+            bean.report(leadership::isLeader);
+
+            assertThat(output).containsOnlyOnce("isLeader() of the Leadership bean");
+        });
+    }
+
+    @Test
     void theLeadershipBeanHasTheTokenOfNamedWork() {
         billing.withUserConfiguration(Asynchronous.class, Elsewhere.class).run(context -> {
             Leadership leadership = context.getBean(Leadership.class);

@@ -34,7 +34,8 @@ public final class QuietChecks {
         }
     }
 
-    static boolean isQuiet() {
+    /** Returns whether the calling thread checks on the library's behalf. */
+    public static boolean isQuiet() {
         return QUIET.get() != null;
     }
 }

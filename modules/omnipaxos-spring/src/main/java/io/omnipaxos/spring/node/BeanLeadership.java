@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.node;
 
 import io.omnipaxos.internal.names.NamedWork;
+import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
@@ -13,6 +14,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leadership of the node as a bean that needs no other bean: a {@code BeanPostProcessor} or an advisor may use it
@@ -21,9 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BeanLeadership implements Leadership {
 
+    private static final Logger LOG = LoggerFactory.getLogger(BeanLeadership.class);
+
     private volatile Leadership present = new NeverLeader(RestartableNode.NOT_STARTED);
     private volatile @Nullable RestartableNode node;
     private volatile Duration patience = Duration.ZERO;
+    private volatile boolean warnedOfNamedWork;
     private final NamedWork namedWork;
 
     /** Creates a bean that reports only the tokens of the cluster's leadership. */
@@ -70,6 +76,17 @@ public final class BeanLeadership implements Leadership {
 
     @Override
     public boolean isLeader() {
+        if (!warnedOfNamedWork
+                && node != null
+                && !QuietChecks.isQuiet()
+                && namedWork.leadership().isPresent()) {
+            warnedOfNamedWork = true;
+            LOG.warn(
+                    "isLeader() of the Leadership bean was called in work that has a name or a key. It answers for the cluster's leader,"
+                            + " which may be another node, so a loop on it can end before its work is done. Use"
+                            + " leadership.holdsLease(leadership.fencingToken()) instead",
+                    new Throwable("the call"));
+        }
         return present.isLeader();
     }
 
