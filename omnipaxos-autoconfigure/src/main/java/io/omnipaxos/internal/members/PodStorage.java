@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.members;
 
 import io.omnipaxos.effect.Membership;
+import io.omnipaxos.internal.storage.NodeFiles;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.binding.StorageDirectory;
@@ -61,10 +62,10 @@ public final class PodStorage {
         }
         String configuredId = properties.written(CLUSTER_ID);
         Path directory = StorageDirectory.of(
-                written, defaultDirectory(Objects.requireNonNullElse(configuredId, DEFAULT_ID), pid));
-        if (written == null && !hasLog(directory)) {
-            directory = defaultDirectory(Objects.requireNonNullElseGet(configuredId, pod::clusterId), pid);
-            if (!hasLog(directory) && Files.isDirectory(volume)) {
+                written, NodeFiles.defaultDirectory(Objects.requireNonNullElse(configuredId, DEFAULT_ID), pid));
+        if (written == null && !NodeFiles.hasLog(directory)) {
+            directory = NodeFiles.defaultDirectory(Objects.requireNonNullElseGet(configuredId, pod::clusterId), pid);
+            if (!NodeFiles.hasLog(directory) && Files.isDirectory(volume)) {
                 // A subdirectory, because the root of a volume may belong to another user.
                 directory = volume.resolve("omnipaxos");
                 properties.setDefault(DIRECTORY, directory);
@@ -83,7 +84,7 @@ public final class PodStorage {
         String ofNewCluster = canAsk ? pod.clusterId() : DEFAULT_ID;
         String id = recordedId(directory);
         if (id == null) {
-            id = secret == null || !canAsk || hasLog(directory) || hasDefaultId(peers, secret)
+            id = secret == null || !canAsk || NodeFiles.hasLog(directory) || hasDefaultId(peers, secret)
                     ? DEFAULT_ID
                     : ofNewCluster;
         }
@@ -138,16 +139,6 @@ public final class PodStorage {
                             + "; let the application's user write to the volume, for example with fsGroup",
                     failure);
         }
-    }
-
-    /** Returns the directory of any node that has no configured one. */
-    public static Path defaultDirectory(String clusterId, long pid) {
-        return Path.of("omnipaxos", clusterId, String.valueOf(pid));
-    }
-
-    private static boolean hasLog(Path directory) {
-        String[] segments = directory.toFile().list((parent, name) -> name.endsWith(".segment"));
-        return segments != null && segments.length > 0;
     }
 
     private static @Nullable String recordedId(Path directory) {

@@ -2,8 +2,8 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Placement;
-import io.omnipaxos.internal.members.PodStorage;
 import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.storage.NodeFiles;
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.node.BootstrapSettings;
@@ -145,7 +145,7 @@ final class DerivedSettings {
 
     Path storageDirectory() {
         return StorageDirectory.of(
-                properties.storage().directory(), PodStorage.defaultDirectory(properties.clusterId(), pid()));
+                properties.storage().directory(), NodeFiles.defaultDirectory(properties.clusterId(), pid()));
     }
 
     /** @throws IllegalArgumentException if a recovery property is invalid */

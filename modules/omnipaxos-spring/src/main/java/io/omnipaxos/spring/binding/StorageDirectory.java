@@ -1,8 +1,7 @@
 package io.omnipaxos.spring.binding;
 
+import io.omnipaxos.internal.storage.NodeFiles;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -33,7 +32,7 @@ public final class StorageDirectory {
      */
     public static @Nullable String fault(@Nullable String written) {
         String path = written == null ? "" : withoutQuotes(written);
-        if (isInUse(literal(written))) {
+        if (NodeFiles.hasLog(literal(written))) {
             return null;
         }
         String variable = PropertyText.unsetVariable(path);
@@ -70,7 +69,7 @@ public final class StorageDirectory {
         String path = written == null ? "" : withoutQuotes(written);
         try {
             Path meant = path.isEmpty() ? otherwise : meant(path);
-            return literal != null && isInUse(literal) && !isInUse(meant) ? literal : meant;
+            return literal != null && NodeFiles.hasLog(literal) && !NodeFiles.hasLog(meant) ? literal : meant;
         } catch (IOException noFile) {
             throw new InvalidPathException(path, String.valueOf(noFile.getMessage()));
         }
@@ -96,18 +95,6 @@ public final class StorageDirectory {
             return Path.of(written == null ? "" : written);
         } catch (InvalidPathException noPath) {
             return null;
-        }
-    }
-
-    /** Whether a node has written its log there. */
-    private static boolean isInUse(@Nullable Path directory) {
-        if (directory == null || !Files.isDirectory(directory)) {
-            return false;
-        }
-        try (DirectoryStream<Path> segments = Files.newDirectoryStream(directory, "*.segment")) {
-            return segments.iterator().hasNext();
-        } catch (IOException unreadable) {
-            return false;
         }
     }
 }
