@@ -6,6 +6,7 @@ import io.omnipaxos.replica.Clearance;
 import io.omnipaxos.replica.ReplicaStatus;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /** Tells an operator how an embedded cluster regains its leader. */
 final class ClusterAdvice {
@@ -18,20 +19,17 @@ final class ClusterAdvice {
 
     private ClusterAdvice() {}
 
-    /** Returns what an empty node waits for if that is normal in a new cluster, and otherwise null. */
-    static @Nullable String ofFirstStart(long pid, ReplicaView view) {
-        ReplicaStatus replica = view.status();
-        Clearance clearance = view.clearance();
-        if (replica == null
-                || clearance == null
-                || replica.acceptedIndex() > 0
-                || view.node().clusterIdentity() != null) {
-            return null;
+    /**
+     * What a node without a leader advises.
+     *
+     * @param text for its status
+     * @param logged for its log, which omits the recovery while waiting is normal
+     */
+    record Advice(String text, Level level, String logged) {
+
+        static Advice warning(String text) {
+            return new Advice(text, Level.WARN, text);
         }
-        if (clearance.level() == Clearance.Level.DISCOVERING) {
-            return clearance.reason();
-        }
-        return clearance.reason() == null && !isReplaced(pid, replica) ? FIRST_START : null;
     }
 
     private static boolean isReplaced(long pid, ReplicaStatus replica) {
@@ -48,25 +46,37 @@ final class ClusterAdvice {
             return ClusterStatus.NONE;
         }
         ClusterIdentity identity = view.node().clusterIdentity();
-        String survivorId = replica.acceptedIndex() == 0 ? null : Restoration.survivorId(pid, storage, identity);
-        String advice = membership;
-        if (storageHangs) {
-            advice = STORAGE_HANGS;
-        } else if (view.leader() == null) {
-            advice = advice(pid, replica, clearance, identity, survivorId);
-        }
-        return new ClusterStatus(identity, survivorId, clearance.conflict(), advice);
+        Advice leaderless =
+                storageHangs || view.leader() == null ? ofLeaderless(pid, storage, view, storageHangs) : null;
+        return new ClusterStatus(
+                identity,
+                survivorId(pid, storage, replica, identity),
+                clearance.conflict(),
+                leaderless == null ? membership : leaderless.text());
     }
 
-    private static String advice(
-            long pid,
-            ReplicaStatus replica,
-            Clearance clearance,
-            @Nullable ClusterIdentity identity,
-            @Nullable String survivorId) {
+    private static @Nullable String survivorId(
+            long pid, UUID storage, ReplicaStatus replica, @Nullable ClusterIdentity identity) {
+        return replica.acceptedIndex() == 0 ? null : Restoration.survivorId(pid, storage, identity);
+    }
+
+    /** Returns null until the replica has started. */
+    static @Nullable Advice ofLeaderless(long pid, UUID storage, ReplicaView view, boolean storageHangs) {
+        ReplicaStatus replica = view.status();
+        Clearance clearance = view.clearance();
+        if (replica == null || clearance == null) {
+            return null;
+        }
+        if (storageHangs) {
+            return Advice.warning(STORAGE_HANGS);
+        }
+        ClusterIdentity identity = view.node().clusterIdentity();
+        String survivorId = survivorId(pid, storage, replica, identity);
+        boolean empty = identity == null && survivorId == null;
         String restriction = clearance.reason();
         if (restriction != null) {
-            return restriction;
+            boolean normal = empty && clearance.level() == Clearance.Level.DISCOVERING;
+            return new Advice(restriction, normal ? Level.INFO : Level.WARN, restriction);
         }
         boolean restored =
                 identity != null && identity.baseIndex() > 0 && replica.acceptedIndex() == identity.baseIndex();
@@ -75,23 +85,24 @@ final class ClusterAdvice {
                         + replica.configuration().quorums().read() + " of the nodes "
                         + replica.configuration().nodes() + " have it: start the others with an empty storage. "
                 : "Start the missing nodes, and check their volumes and the network. A StatefulSet starts them at once only with podManagementPolicy Parallel. ";
-        if (identity == null && survivorId == null) {
-            return (isReplaced(pid, replica)
-                            ? first + "If no node has data, move the storage of all nodes aside. "
-                            : FIRST_START + ". ")
-                    + "If all data is lost, start the nodes with omnipaxos.recovery.restore-from";
+        if (empty) {
+            String restore = "If all data is lost, start the nodes with omnipaxos.recovery.restore-from";
+            return isReplaced(pid, replica)
+                    ? Advice.warning(first + "If no node has data, move the storage of all nodes aside. " + restore)
+                    : new Advice(FIRST_START + ". " + restore, Level.INFO, FIRST_START);
         }
         String recover =
                 "accept the loss of writes that only the other nodes have, and restart this node with omnipaxos.recovery.survivor="
                         + survivorId;
         if (survivorId == null || replica.phase() == ReplicaStatus.Phase.LEARNING) {
-            return first
+            return Advice.warning(first
                     + "If the quorum is lost permanently, set omnipaxos.recovery.survivor as advised by a node that kept its storage. If there is none, "
                     + (survivorId == null
                             ? "move the storage of all nodes aside and set omnipaxos.recovery.restore-from"
-                            : "or its decided index is below " + replica.decidedIndex() + ", " + recover);
+                            : "or its decided index is below " + replica.decidedIndex() + ", " + recover));
         }
-        return first + "If the quorum is lost permanently, and no other surviving node has a higher decided index than "
-                + replica.decidedIndex() + ", " + recover;
+        return Advice.warning(first
+                + "If the quorum is lost permanently, and no other surviving node has a higher decided index than "
+                + replica.decidedIndex() + ", " + recover);
     }
 }

@@ -82,9 +82,9 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private final Restoration restoration;
     private final EmbeddedApplier applier;
     private final LeaderlessWatch leaderlessWatch;
-    private final PersistentMessage conflicts;
-    private final PersistentMessage advice;
-    private final PersistentMessage storageWarning;
+    private final PersistentMessage<String> conflicts;
+    private final PersistentMessage<ClusterAdvice.Advice> advice;
+    private final PersistentMessage<String> storageWarning;
     private final SyncWatch syncWatch;
     private final LaggingDiskWatch diskWatch;
     private final LeaderDrainWait drainWait;
@@ -95,7 +95,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private final LeaderWorkload workload;
     private final MembershipChanges changes;
     private final ConfiguredMembership membership;
-    private final PersistentMessage membershipWarning;
+    private final PersistentMessage<String> membershipWarning;
 
     private volatile @Nullable Probe probe;
 
@@ -162,11 +162,13 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.drainWait = new LeaderDrainWait(settings, answers);
         this.syncWatch = new SyncWatch(applyTimeout);
         this.diskWatch = new LaggingDiskWatch(settings, view);
-        this.conflicts = new PersistentMessage(settings.electionTicks(), this::reportConflict);
-        this.advice = new PersistentMessage((long) LEADERLESS_PATIENCE * settings.electionTicks(), this::reportAdvice);
+        this.conflicts = new PersistentMessage<>(settings.electionTicks(), this::reportConflict);
+        this.advice = new PersistentMessage<>(
+                (long) LEADERLESS_PATIENCE * settings.electionTicks(),
+                step -> LOG.atLevel(step.level()).log("Node {} has no leader. {}", settings.pid(), step.logged()));
         this.membershipWarning =
-                new PersistentMessage((long) LEADERLESS_PATIENCE * settings.electionTicks(), LOG::warn);
-        this.storageWarning = new PersistentMessage(1, warning -> LOG.warn("Node {}: {}", settings.pid(), warning));
+                new PersistentMessage<>((long) LEADERLESS_PATIENCE * settings.electionTicks(), LOG::warn);
+        this.storageWarning = new PersistentMessage<>(1, warning -> LOG.warn("Node {}: {}", settings.pid(), warning));
         this.leaderlessWatch =
                 new LeaderlessWatch(settings.pid(), settings.electionTimeout().multipliedBy(LEADERLESS_PATIENCE));
         long owner = ClusterIdentity.deriveId(storageId, ReplicaStepper.boot(storage));
@@ -440,15 +442,6 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         view.node().happened(Kind.CONFIGURATION, conflict);
     }
 
-    private void reportAdvice(String step) {
-        String normal = ClusterAdvice.ofFirstStart(settings.pid(), view);
-        if (normal == null) {
-            LOG.warn("Node {} has no leader. {}", settings.pid(), step);
-        } else {
-            LOG.info("Node {} has no leader. {}", settings.pid(), normal);
-        }
-    }
-
     private void watchForLeader() {
         Clearance clearance = view.clearance();
         boolean restricted = clearance != null && !clearance.mayVote() && candidacy != LeaderlessWatch.Candidacy.ENDED;
@@ -462,7 +455,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         }
         advice.tick(
                 view.leader() == null && candidacy != LeaderlessWatch.Candidacy.ENDED
-                        ? clusterStatus().advice()
+                        ? ClusterAdvice.ofLeaderless(settings.pid(), storageId, view, storageHangs())
                         : null);
     }
 

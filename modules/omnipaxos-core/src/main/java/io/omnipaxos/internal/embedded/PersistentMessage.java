@@ -5,21 +5,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a message once, after it has stayed the same for some ticks, so that transient states are not logged. */
-final class PersistentMessage {
+final class PersistentMessage<T> {
 
     private final long ticks;
-    private final Consumer<String> report;
+    private final Consumer<T> report;
 
-    private @Nullable String current;
+    private @Nullable T current;
     private long unchangedTicks;
 
-    PersistentMessage(long ticks, Consumer<String> report) {
+    PersistentMessage(long ticks, Consumer<T> report) {
         this.ticks = ticks;
         this.report = report;
     }
 
     /** Called with each tick, with null if there is nothing to report. */
-    void tick(@Nullable String message) {
+    void tick(@Nullable T message) {
         unchangedTicks = Objects.equals(message, current) ? unchangedTicks + 1 : 1;
         current = message;
         if (message != null && unchangedTicks == ticks) {

@@ -12,7 +12,7 @@ class PersistentMessageTest {
     @Test
     void reportsEachLastingMessageOnceAndNoTransientOne() {
         List<String> reported = new ArrayList<>();
-        PersistentMessage message = new PersistentMessage(2, reported::add);
+        PersistentMessage<String> message = new PersistentMessage<>(2, reported::add);
 
         Stream.of("transient", null, null, "first", "first", "first", "second", "second")
                 .forEach(message::tick);
