@@ -148,7 +148,7 @@ final class Problems {
                 "its last run timed out on node " + node + ". Find out what it waited for"
                         + advice(", or increase ", "timeout", kind);
             case INTERRUPTED ->
-                "its last run was interrupted. Check whether its work was done, and repeat it with the action rerun-job"
+                "its last run was interrupted. Check whether its work was done. If not, repeat it with the action rerun-job"
                         + advice(". Up to two automatic reruns need ", "rerunInterrupted", kind);
             case SKIPPED ->
                 "other advice or its scheduler skipped its last run. If the method has @Exclusive or"
