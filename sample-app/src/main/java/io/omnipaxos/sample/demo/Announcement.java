@@ -17,6 +17,7 @@ class Announcement {
     private static final Logger LOG = LoggerFactory.getLogger(Announcement.class);
 
     private static final Executor NEXT_POLL = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+    private static final int POLLS_UNTIL_WARNING = 240;
 
     private final List<NodeProcess> nodes;
     private final NodeClient client;
@@ -30,15 +31,18 @@ class Announcement {
     void serving(WebServerInitializedEvent event) {
         String url = "http://127.0.0.1:" + event.getWebServer().getPort() + "/";
         LOG.info("Starting {} nodes for {}, and waiting for their first election", nodes.size(), url);
-        NEXT_POLL.execute(() -> announceOnceLed(url));
+        NEXT_POLL.execute(() -> announceOnceLed(url, 1));
     }
 
-    private void announceOnceLed(String url) {
+    private void announceOnceLed(String url, long poll) {
         if (nodes.stream().anyMatch(this::leads)) {
             LOG.info("The demo is running at {}", url);
-        } else {
-            NEXT_POLL.execute(() -> announceOnceLed(url));
+            return;
         }
+        if (poll == POLLS_UNTIL_WARNING) {
+            LOG.warn("No node leads yet. See the nodes' logs, whose paths are above, and their state at {}", url);
+        }
+        NEXT_POLL.execute(() -> announceOnceLed(url, poll + 1));
     }
 
     private boolean leads(NodeProcess node) {
