@@ -133,7 +133,6 @@ class FencingSetupTests {
         application
                 .withBean(Plain.class)
                 .withBean(AutoCommitting.class, () -> new AutoCommitting(jdbc))
-                .withBean(Publishing.class)
                 .withPropertyValues("omnipaxos.fencing.all-methods=true")
                 .run(context -> {
                     Plain plain = context.getBean(Plain.class);
@@ -147,6 +146,21 @@ class FencingSetupTests {
                     context.getBean(AutoCommitting.class).write();
                     assertThat(output.getAll()).contains("AutoCommitting.write() has run without a transaction");
                 });
+    }
+
+    @Test
+    void propertyWarnsAboutAReactiveMethodThatItCannotFence(CapturedOutput output) {
+        ApplicationContextRunner publishing = application.withBean(Publishing.class);
+        publishing.run(context -> assertThat(context).hasNotFailed());
+        assertThat(output.getAll()).doesNotContain("WARN");
+
+        publishing
+                .withPropertyValues("omnipaxos.fencing.all-methods=true")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output.getAll())
+                .containsOnlyOnce("Publishing.run() is not fenced")
+                .contains("to a blocking method");
     }
 
     @Test

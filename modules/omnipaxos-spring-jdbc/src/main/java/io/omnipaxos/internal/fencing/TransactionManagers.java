@@ -142,6 +142,13 @@ final class TransactionManagers {
         TransactionAttribute attribute = transaction(method);
         boolean isRequired = method.isExplicit() || (attribute != null && !attribute.isReadOnly());
         if (reactive) {
+            if (!isRequired && attribute == null && method.hasWarned().compareAndSet(false, true)) {
+                LOGGER.warn(
+                        "The method {} is not fenced despite omnipaxos.fencing.all-methods, because it is reactive or suspending. If it"
+                                + " writes to a database, move each transaction to a blocking method of another bean, with @Transactional and"
+                                + " @LeaderOnly or @Exclusive. To avoid this warning, replace the property with fenced = true on such methods",
+                        method);
+            }
             return isRequired ? cannotFenceReactive(method, "it is reactive or suspending") : List.of();
         }
         if (method.isExplicit() && method.keyedJob() == null) {
