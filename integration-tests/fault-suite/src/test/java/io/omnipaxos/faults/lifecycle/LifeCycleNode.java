@@ -13,6 +13,7 @@ import io.omnipaxos.spring.node.RestartableNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -113,7 +114,15 @@ class LifeCycleNode {
 
         @PostMapping("/transfer/{pid}")
         String transfer(@PathVariable("pid") long pid) {
-            return String.valueOf((pid == 0 ? leadership.resign() : leadership.transferTo(pid)).join());
+            try {
+                return String.valueOf((pid == 0 ? leadership.resign() : leadership.transferTo(pid)).join());
+            } catch (CompletionException failure) {
+                // In database mode, the leader learns of a replica that has just started with its next poll.
+                if (failure.getCause() instanceof IllegalArgumentException unknown) {
+                    return unknown.getMessage();
+                }
+                throw failure;
+            }
         }
 
         @PostMapping("/call")
