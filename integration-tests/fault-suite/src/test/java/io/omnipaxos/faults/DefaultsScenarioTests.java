@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("long")
+@Tag("scenario")
 @Isolated("Beside another cluster, the default lease of embedded mode could run out without a fault")
 class DefaultsScenarioTests {
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
+@Tag("scenario")
 @Isolated("Beside another cluster, the default lease of embedded mode could run out during a handover")
 class RelayScenarioTests {
 

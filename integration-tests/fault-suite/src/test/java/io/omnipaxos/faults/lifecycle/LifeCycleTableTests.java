@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each cell of the election guide's table has an expectation here. One cluster meets all four events, with all kinds of work. */
 @Tag("long")
+@Tag("scenario")
 @Isolated("Beside another cluster, the default lease of embedded mode could run out without a fault")
 @ParameterizedClass
 @CsvSource({"embedded, ''", "embedded, feed", "database, ''", "database, feed"})

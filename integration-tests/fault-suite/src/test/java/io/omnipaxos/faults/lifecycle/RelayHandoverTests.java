@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The system property {@code handovers} sets the number of planned handovers. */
 @Tag("long")
+@Tag("scenario")
 @Isolated("Beside another cluster, the default lease of embedded mode could run out without a fault")
 class RelayHandoverTests {
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The preferred node is the last choice while it is starting, and while its task is stuck. */
 @Tag("long")
+@Tag("scenario")
 @Isolated("Beside another cluster, the default lease of embedded mode could run out without a fault")
 class SuccessorTests {
 
