@@ -526,6 +526,35 @@ class JobSimulationTests {
     }
 
     @Test
+    void belowTheFeatureLevelALateRunJustBeforeTheNextTimeDoesNotRepeatThatTime() {
+        cluster = new SimulatedCluster("2027-01-01T00:00:30Z", Duration.ofMillis(10));
+        cluster.featureLevel = 1;
+        start(node -> node.cron("*/5 * * * * *"));
+        first.threadBusy = true;
+        cluster.pass("8.92s");
+
+        first.threadBusy = false;
+        cluster.pass("6s");
+
+        assertThat(cluster.times()).containsExactly("00:00:40", "00:00:45");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 00:02:00", "10000, 00:01:00"})
+    void belowTheFeatureLevelATimerThatFiresEarlyStillStartsItsRun(long earlyMillis, String time) {
+        cluster.featureLevel = 1;
+        start(node -> node.cron(MINUTELY));
+        cluster.pass("35s");
+        first.threadBusy = true;
+        cluster.pass("54s");
+
+        first.clock(Duration.ofMillis(-1000 - earlyMillis)).threadBusy = false;
+        cluster.pass("1s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", time);
+    }
+
+    @Test
     void raisingTheFeatureLevelAfterAHandoverDoesNotRepeatTheFormerLeadersTime() {
         cluster.featureLevel = 1;
         start(node -> node.cron(MINUTELY));

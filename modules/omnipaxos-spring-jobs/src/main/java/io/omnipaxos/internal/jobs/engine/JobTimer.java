@@ -278,6 +278,16 @@ final class JobTimer {
         return isFirst;
     }
 
+    /** Whether a late run has taken the cron time for which the timer fires now, because it began just before that time. */
+    boolean hasRunFiredTime(long now) {
+        if (lastUnrecorded == Schedule.LONG_AGO || !(schedule() instanceof CronSchedule cron)) {
+            return false;
+        }
+        long time = cron.firedAt(now);
+        // Nearer to the next time, the timer may have fired for that one, because the clock was set back.
+        return time == cron.firedAt(lastUnrecorded) && now - time < cron.times().after(time) - now;
+    }
+
     /** Forgets a run that was owed at this time or before. */
     void forgiveUntil(long time) {
         if (owedSince <= time) {

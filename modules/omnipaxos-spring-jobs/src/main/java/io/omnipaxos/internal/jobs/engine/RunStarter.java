@@ -167,7 +167,8 @@ final class RunStarter {
                 startUnrecorded(timer, new ActiveRun.Source(thread, true));
                 return true;
             }
-        } else if (!timer.isOccupied() || timer.schedule() instanceof PeriodicSchedule) {
+        } else if (timer.schedule() instanceof PeriodicSchedule
+                || !(timer.isOccupied() || timer.hasRunFiredTime(now))) {
             timer.owe(now);
         }
         return false;
