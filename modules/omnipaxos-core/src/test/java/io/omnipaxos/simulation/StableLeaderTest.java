@@ -106,7 +106,8 @@ class StableLeaderTest {
                     simulation.run(timeouts(0.1));
                     absence.begin(simulation, size, 0);
                 }
-                SimulatedNode leader = runUntilLeader(simulation, 5);
+                // It may have been a candidate by then, so this is the bound for a crash during an election.
+                SimulatedNode leader = runUntilLeader(simulation, 6);
                 put(simulation, 2);
                 leads(simulation, leader, 3);
 
