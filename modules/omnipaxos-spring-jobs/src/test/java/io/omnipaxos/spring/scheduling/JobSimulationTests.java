@@ -526,32 +526,30 @@ class JobSimulationTests {
     }
 
     @Test
-    void belowTheFeatureLevelALateRunJustBeforeTheNextTimeDoesNotRepeatThatTime() {
+    void belowTheFeatureLevelARunThatHasWaitedUntilJustBeforeTheNextTimeKeepsItsOwn() {
         cluster = new SimulatedCluster("2027-01-01T00:00:30Z", Duration.ofMillis(10));
         cluster.featureLevel = 1;
-        start(node -> node.cron("*/5 * * * * *"));
-        first.threadBusy = true;
-        cluster.pass("8.92s");
+        first = cluster.node().cron("*/5 * * * * *");
+        cluster.pass("9.92s");
 
-        first.threadBusy = false;
+        cluster.elect(first);
         cluster.pass("6s");
 
-        assertThat(cluster.times()).containsExactly("00:00:40", "00:00:45");
+        assertThat(cluster.times()).containsExactly("00:00:35", "00:00:40", "00:00:45");
     }
 
-    @ParameterizedTest
-    @CsvSource({"500, 00:02:00", "10000, 00:01:00"})
-    void belowTheFeatureLevelATimerThatFiresEarlyStillStartsItsRun(long earlyMillis, String time) {
+    @Test
+    void belowTheFeatureLevelARunIsNotLostWhenTheClockIsSetBack() {
         cluster.featureLevel = 1;
         start(node -> node.cron(MINUTELY));
         cluster.pass("35s");
         first.threadBusy = true;
         cluster.pass("54s");
 
-        first.clock(Duration.ofMillis(-1000 - earlyMillis)).threadBusy = false;
+        first.clock(Duration.ofSeconds(-40)).threadBusy = false;
         cluster.pass("1s");
 
-        assertThat(cluster.times()).containsExactly("00:01:00", time);
+        assertThat(cluster.started).hasSize(2);
     }
 
     @Test

@@ -129,16 +129,9 @@ public final class CronSchedule implements Schedule {
         return record.cursor() > now + CLOCK_TOLERANCE && times.firstUnstarted(record, now) <= record.cursor();
     }
 
-    /** A timer follows the monotonic clock, so after a long wait it can be seconds ahead of the wall clock. */
+    /** A timer can fire slightly before the wall clock reaches its time. */
     @Override
     public long firedAt(long now) {
-        long previous = latestAround(now);
-        long next = times.after(previous);
-        return next - now <= Math.min(CLOCK_TOLERANCE, (next - previous) / 100) ? next : previous;
-    }
-
-    /** Any timer can fire slightly before the wall clock reaches its time. */
-    private long latestAround(long now) {
         long limit = now + 100;
         for (long reach = 1000; reach < now; reach *= 16) {
             if (times.after(limit - reach) <= limit) {

@@ -278,14 +278,9 @@ final class JobTimer {
         return isFirst;
     }
 
-    /** Whether a late run has taken the cron time for which the timer fires now, because it began just before that time. */
-    boolean hasRunFiredTime(long now) {
-        if (lastUnrecorded == Schedule.LONG_AGO || !(schedule() instanceof CronSchedule cron)) {
-            return false;
-        }
-        long time = cron.firedAt(now);
-        // Nearer to the next time, the timer may have fired for that one, because the clock was set back.
-        return time == cron.firedAt(lastUnrecorded) && now - time < cron.times().after(time) - now;
+    /** The time of the run that is owed. A cron job keeps the one for which the timer has fired, however long the run has waited. */
+    long owedTime(long now) {
+        return schedule().firedAt(schedule() instanceof CronSchedule ? owedSince : now);
     }
 
     /** Forgets a run that was owed at this time or before. */

@@ -164,11 +164,10 @@ final class RunStarter {
             }
             timer.forgiveUntil(Schedule.NEVER);
             if (mayStartUnrecorded()) {
-                startUnrecorded(timer, new ActiveRun.Source(thread, true));
+                startUnrecorded(timer, timer.schedule().firedAt(now), new ActiveRun.Source(thread, true));
                 return true;
             }
-        } else if (timer.schedule() instanceof PeriodicSchedule
-                || !(timer.isOccupied() || timer.hasRunFiredTime(now))) {
+        } else if (!timer.isOccupied() || timer.schedule() instanceof PeriodicSchedule) {
             timer.owe(now);
         }
         return false;
@@ -187,9 +186,10 @@ final class RunStarter {
                 timer.requestThread(now, false);
                 return;
             }
+            long time = timer.owedTime(now);
             timer.forgiveUntil(Schedule.NEVER);
             if (timer.hasThread() && mayStartUnrecorded()) {
-                startUnrecorded(timer, new ActiveRun.Source(timer.takeThread(), false));
+                startUnrecorded(timer, time, new ActiveRun.Source(timer.takeThread(), false));
             }
         }
     }
@@ -206,8 +206,8 @@ final class RunStarter {
         return !yields && allowsUnrecorded();
     }
 
-    private void startUnrecorded(JobTimer timer, ActiveRun.Source source) {
-        Claim claim = planner.claim(timer, Trigger.SCHEDULE, timer.schedule().firedAt(tenure.now()), 1);
+    private void startUnrecorded(JobTimer timer, long time, ActiveRun.Source source) {
+        Claim claim = planner.claim(timer, Trigger.SCHEDULE, time, 1);
         admit(timer, new Turn(tenure.token(), 0), claim, 0, source);
     }
 }

@@ -35,7 +35,7 @@ final class ObservedTimer {
             new LockAttempt(job, timer, now, Schedule.NEVER, false).begin().proceed();
             return;
         }
-        long time = cron.firedAt(now);
+        long time = timeAt(cron, now);
         Call previous = previousCall.get();
         // Spring fires for no time that has passed during a call, so a scheduler continues with its next tenant.
         boolean continues = previous != null
@@ -57,6 +57,13 @@ final class ObservedTimer {
                     .begin();
         }
         return latest;
+    }
+
+    /** A timer follows the monotonic clock, so after a long wait it can be seconds ahead of the wall clock. */
+    private static long timeAt(CronSchedule cron, long now) {
+        long previous = cron.firedAt(now);
+        long next = cron.times().after(previous);
+        return next - now <= Math.min(Schedule.CLOCK_TOLERANCE, (next - previous) / 100) ? next : previous;
     }
 
     /** Calls the application's scheduler. */
