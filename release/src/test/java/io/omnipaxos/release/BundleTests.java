@@ -46,7 +46,6 @@ class BundleTests {
     /** Never released, so no repository other than the bundle has it. */
     private static final String VERSION = "999.0.0";
 
-    private static final String LAST_RELEASE = "0.6.0";
     private static final String URL = "https://example.org/omnipaxos";
     private static final String BOM = "omnipaxos-bom";
     private static final String STARTER = "omnipaxos-spring-boot-starter";
@@ -219,10 +218,16 @@ class BundleTests {
 
     /** Classes move between the jars, but an application that names only one artifact must still find them. */
     @ParameterizedTest
-    @ValueSource(strings = {"core", "transport-http", "storage-contract", "autoconfigure", "spring-boot-starter-test"})
-    void aReleasedArtifactBringsEveryClassThatItHad(String name) throws Exception {
-        String artifact = "omnipaxos-" + name;
-        Path released = Repository.release(LAST_RELEASE).resolve(artifact + "-" + LAST_RELEASE + ".jar");
+    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    void aReleasedArtifactBringsEveryClassThatItHad(String release) throws IOException {
+        assertThat(filesBelow(Repository.release(release)))
+                .filteredOn(Repository::isLibrary)
+                .isNotEmpty()
+                .allSatisfy(BundleTests::assertBringsEveryClassOf);
+    }
+
+    private static void assertBringsEveryClassOf(Path released) throws Exception {
+        String artifact = released.getFileName().toString().replaceFirst("-\\d.*", "");
 
         assertThat(entries(released))
                 .filteredOn(entry -> entry.matches("io/omnipaxos/(?!internal/|.*/core5/)[^$]*\\.(class|sql)"))

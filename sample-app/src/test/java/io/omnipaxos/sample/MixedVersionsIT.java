@@ -44,8 +44,8 @@ class MixedVersionsIT {
 
     private static final int READERS = 16;
 
-    private static final String PREVIOUS_RELEASE = "0.6.0";
-    private static final List<String> RECENT_RELEASES = List.of("0.4.0", "0.5.0", PREVIOUS_RELEASE);
+    private static final String PREVIOUS_RELEASE = "0.7.0";
+    private static final List<String> RECENT_RELEASES = List.of("0.4.0", "0.5.0", "0.6.0", PREVIOUS_RELEASE);
 
     @RegisterExtension
     final SampleCluster cluster = new SampleCluster(3);
@@ -70,6 +70,11 @@ class MixedVersionsIT {
     @Test
     void theFifthReleaseIsUpdatedAndRolledBack() throws IOException {
         updateAndRollBack("0.5.0");
+    }
+
+    @Test
+    void theSixthReleaseIsUpdatedAndRolledBack() throws IOException {
+        updateAndRollBack("0.6.0");
     }
 
     @Test

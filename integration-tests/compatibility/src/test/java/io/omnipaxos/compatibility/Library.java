@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 record Library(String version, List<Path> jars, int embeddedLevel, int databaseLevel) {
 
     static final List<Library> RELEASES =
-            List.of(released("0.4.0", 3, 3), released("0.5.0", 3, 4), released("0.6.0", 3, 4));
+            List.of(released("0.4.0", 3, 3), released("0.5.0", 3, 4), released("0.6.0", 3, 4), released("0.7.0", 3, 4));
 
     static Library of(String version) {
         return RELEASES.stream()

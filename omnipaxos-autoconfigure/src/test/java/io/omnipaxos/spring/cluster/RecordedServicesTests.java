@@ -33,7 +33,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * new release.
  */
 @ParameterizedClass
-@ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+@ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
 class RecordedServicesTests {
 
     private static final String IN_MEMORY = "omnipaxos.storage.type=memory";
@@ -134,7 +134,8 @@ class RecordedServicesTests {
     }
 
     static ByteArrayResource releasedSchema(String release, String folder) throws IOException {
-        Path jar = Repository.release(release).resolve("omnipaxos-autoconfigure-" + release + ".jar");
+        String module = List.of("0.3.0", "0.4.0", "0.5.0", "0.6.0").contains(release) ? "autoconfigure" : "spring-jdbc";
+        Path jar = Repository.release(release).resolve("omnipaxos-" + module + "-" + release + ".jar");
         try (FileSystem content = FileSystems.newFileSystem(jar)) {
             Path scripts = content.getPath("io/omnipaxos/spring", folder);
             String schema = Files.readString(scripts.resolve("schema-h2.sql"));

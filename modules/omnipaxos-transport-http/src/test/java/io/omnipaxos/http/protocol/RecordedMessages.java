@@ -102,13 +102,21 @@ final class RecordedMessages {
             case "0.3.0" -> ofThirdRelease();
             case "0.4.0", "0.5.0" -> ofFourthRelease();
             case "0.6.0" -> ofSixthRelease();
+            case "0.7.0" -> ofSeventhRelease();
             default -> throw new IllegalArgumentException("Unknown release " + release);
         };
     }
 
     /** Returns the messages to record for a new release. */
     static Map<String, Message> current() {
-        return ofSixthRelease();
+        return ofSeventhRelease();
+    }
+
+    private static Map<String, Message> ofSeventhRelease() {
+        Map<String, Message> all = ofSixthRelease();
+        NodeProfile profile = new NodeProfile("größe-1", "2.7.1", -5, 1L << 40, true, null);
+        all.put("announcement, of a last choice", new Announcement("0.4.0", 3, 3, false, 7, 0, profile));
+        return all;
     }
 
     private static Map<String, Message> ofSixthRelease() {
