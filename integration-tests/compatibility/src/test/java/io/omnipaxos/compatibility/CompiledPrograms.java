@@ -2,6 +2,7 @@ package io.omnipaxos.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.ChildProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -9,6 +10,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import org.springframework.util.FileSystemUtils;
 /** The class files of one release's programs. They are compiled once, against the jars of that release. */
 record CompiledPrograms(Path classes, List<String> classNames) {
 
+    private static final Path SUPPORT = Path.of("src", "support", "java");
     private static final Map<Library, CompiledPrograms> COMPILED = new ConcurrentHashMap<>();
 
     static CompiledPrograms of(Library release) {
@@ -36,12 +39,17 @@ record CompiledPrograms(Path classes, List<String> classNames) {
         Path root = Path.of("src", release.version(), "java");
         Path classes = Path.of("target", "programs", release.version()).toAbsolutePath();
         FileSystemUtils.deleteRecursively(classes);
+        Files.createDirectories(classes);
+        Path kotlin = root.resolveSibling("kotlin");
+        if (Files.exists(kotlin)) {
+            compileKotlin(release, kotlin, classes);
+        }
         List<String> arguments =
                 new ArrayList<>(List.of("--release=17", "-encoding", "UTF-8", "-parameters", "-proc:none"));
         // The manifests of some dependencies name absent jars.
         arguments.addAll(List.of("-Xlint:" + System.getProperty("javac.lint", "all") + ",-path", "-Werror"));
-        arguments.addAll(List.of("-d", classes.toString(), "-cp", release.classPath(List.of())));
-        arguments.addAll(files(Path.of("src", "support", "java"), ".java"));
+        arguments.addAll(List.of("-d", classes.toString(), "-cp", release.classPath(List.of(classes))));
+        arguments.addAll(files(SUPPORT, ".java"));
         arguments.addAll(files(root, ".java"));
 
         StringWriter output = new StringWriter();
@@ -55,6 +63,21 @@ record CompiledPrograms(Path classes, List<String> classNames) {
                 .map(file -> file.replace(".java", "").replace(File.separatorChar, '.'))
                 .toList();
         return new CompiledPrograms(classes, names);
+    }
+
+    private static void compileKotlin(Library release, Path sources, Path classes) throws IOException {
+        List<String> command = ChildProcess.java();
+        command.addAll(List.of("-Xmx512m", "-cp", System.getProperty("java.class.path")));
+        command.add("org.jetbrains.kotlin.cli.jvm.K2JVMCompiler");
+        command.addAll(List.of("-no-stdlib", "-jvm-target", "17", "-java-parameters"));
+        command.addAll(List.of("-d", classes.toString(), "-cp", release.classPath(List.of())));
+        command.addAll(List.of(sources.toString(), SUPPORT.toString()));
+        Path log = classes.resolve("kotlinc.log");
+        try (ChildProcess compiler = ChildProcess.start(new ProcessBuilder(command), log)) {
+            assertThat(compiler.awaitExit(Duration.ofMinutes(5)))
+                    .as(() -> ChildProcess.tail(log))
+                    .isZero();
+        }
     }
 
     private static List<String> files(Path root, String suffix) throws IOException {

@@ -35,7 +35,7 @@ record Library(String version, List<Path> jars, int embeddedLevel, int databaseL
         return new Library(version, jars, embeddedLevel, databaseLevel);
     }
 
-    /** Returns a class path with the given directories, only this version of the library, and the other test dependencies. */
+    /** Returns a class path with the given directories, only this version of the library, and the other test dependencies except the Kotlin compiler. */
     String classPath(List<Path> directories) {
         return Stream.of(
                         directories.stream(),
@@ -43,6 +43,7 @@ record Library(String version, List<Path> jars, int embeddedLevel, int databaseL
                         Repository.classPath().filter(entry -> !Repository.isLibrary(entry)))
                 .flatMap(entries -> entries)
                 .map(Path::toString)
+                .filter(entry -> !entry.matches(".*kotlin-\\w+-embeddable.*"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
