@@ -17,8 +17,10 @@ import java.util.concurrent.CountDownLatch
 import java.util.concurrent.atomic.AtomicInteger
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.awaitCancellation
+import kotlinx.coroutines.coroutineScope
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.launch
 import kotlinx.coroutines.reactor.awaitSingleOrNull
 import kotlinx.coroutines.runInterruptible
 import kotlinx.coroutines.withContext
@@ -134,6 +136,41 @@ class AsyncTaskTests @Autowired constructor(
 
         assertThat(resigned.join()).isTrue
         assertThat(calls).containsExactly("sent", "deleted")
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = ["leader-only", "transaction", "both"])
+    fun `parallel coroutines finish their open units and begin no other`(kind: String) {
+        val responses = List(2) { CompletableFuture<Unit>() }
+        tasks.work = {
+            coroutineScope {
+                responses.forEach { response ->
+                    val batch = Mono.fromRunnable<Unit> { calls.add("sent") }
+                        .then(Mono.fromFuture(response, true))
+                        .then(Mono.fromRunnable<Void> { calls.add("deleted") })
+                    launch {
+                        while (true) {
+                            when (kind) {
+                                "leader-only" -> units.onLeader(batch)
+                                "transaction" -> units.inTransaction(batch)
+                                else -> units.onLeader(units.inReactiveTransaction(batch))
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        leadership.elect("suspending")
+        await().until { calls.size == 2 }
+
+        val resigned = leaderships.get("suspending").resign()
+        await().until { status("suspending").state() == TaskStatus.State.STOPPING }
+        responses[0].complete(Unit)
+        await().during(Duration.ofMillis(150)).until { calls.size == 3 }
+        responses[1].complete(Unit)
+
+        assertThat(resigned.join()).isTrue
+        assertThat(calls).containsExactly("sent", "sent", "deleted", "deleted")
     }
 
     @Test

@@ -436,7 +436,7 @@ public final class Admissions {
             boolean nested = !WorkContext.current().isEmpty();
             Scope scope = nested ? Nesting.enter(this, key.bind(this)) : key.bind(this);
             if (nested) {
-                WorkUnits.begin(scope, () -> false);
+                WorkUnits.begin(scope, WorkUnits.Kind.CALL, () -> false);
             }
             occupy(Thread.currentThread(), used);
             return () -> {

@@ -399,10 +399,9 @@ public final class Coordinator implements SessionService {
             CompletableFuture<Void> released = names.settled();
             if (!released.isDone()) {
                 NodeSettings node = current.node;
-                long limit = Math.max(
-                                node.shutdownDrainTimeout().toNanos(),
-                                node.revokeTimeout().toNanos())
-                        + node.electionTimeout().toNanos();
+                long limit =
+                        node.shutdownDrainTimeout().plus(node.revokeTimeout()).toNanos()
+                                + node.electionTimeout().toNanos();
                 Future<?> unused = current.later(limit, () -> current.complete(released));
             }
             return released;

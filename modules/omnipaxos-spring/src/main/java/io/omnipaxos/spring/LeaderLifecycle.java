@@ -58,4 +58,16 @@ public @interface LeaderLifecycle {
 
     /** The name of the leadership, or empty for the unnamed leadership. Supports {@code ${...}} placeholders. */
     String name() default "";
+
+    /**
+     * Whether leader-only work uses the bean. The jobs, calls and tasks of the leadership then wait for its {@code start()} as for an
+     * {@link OnLeaderElected} method, and a handover stops it after they have ended or the drain timeout has passed. After a lost lease, it
+     * stops without waiting for work. Such beans start before the other ones and stop after them, regardless of their phases.
+     *
+     * <p>In a native image or with a custom {@code lifecycleProcessor}, also give the bean a phase below the default. Otherwise a shutdown
+     * stops it immediately.
+     *
+     * @since 0.8.0
+     */
+    boolean usedByWork() default false;
 }

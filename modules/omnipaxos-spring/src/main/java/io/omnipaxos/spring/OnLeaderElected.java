@@ -10,7 +10,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 /**
  * Calls the method when this node becomes the leader. A bean that is created while the node leads is called as soon as
  * it exists. The bean's tasks, jobs and leader-only calls wait until the method has returned or thrown; jobs and calls only until
- * a callback is overdue. The method itself may make such calls. At startup, callbacks begin after the context's
+ * a callback is overdue, and a caller with an open transaction or on a pool thread only until the callbacks have run for one
+ * second. The method itself may make such calls. At startup, callbacks begin after the context's
  * refresh and its listeners have finished.
  *
  * <p>The method may take a {@link io.omnipaxos.leadership.Leadership} and a {@link io.omnipaxos.leadership.Tenure}, in

@@ -26,4 +26,15 @@ public @interface OnLeaderRevoked {
      * at a time; those for different names may run concurrently.
      */
     String name() default "";
+
+    /**
+     * Whether the method closes something that leader-only work uses. In a handover, it is then called after the running jobs, calls and
+     * tasks have ended or the drain timeout has passed, and after the other revoked callbacks. All work of the leadership also waits for the
+     * {@link OnLeaderElected} methods of this bean. After a lost lease, the method is called without waiting for work.
+     *
+     * <p>By default, the method is called while that work is still running, so that it can tell the work to stop.
+     *
+     * @since 0.8.0
+     */
+    boolean usedByWork() default false;
 }

@@ -23,14 +23,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>The task starts after the {@link OnLeaderElected} methods of its own bean. It is leader-only work, so it has the fencing token.
  * Its thread is interrupted when the leadership ends or is suspended. In a handover, it first finishes its open transaction or
- * leader-only call, unless that is blocked for three seconds. The successor waits for the
- * method to return, up to the drain timeout. A process never starts the task again before its previous call has returned.
+ * leader-only call. The successor waits for the method to return, up to the drain timeout. A process never starts the task again before its previous call has returned.
  *
  * <p>If the method returns or throws while this node leads, it is restarted after a delay that doubles from half a second to ten
  * seconds. A task that keeps failing or ignores its interrupt is reported in the health details, the meters and the endpoint.
  *
  * <p>The method may be a suspending function, or return a {@code Flow}, a {@code Flux} or a {@code Mono}. Such a task is cancelled
- * instead of interrupted, and a handover waits up to three seconds for its open transaction or leader-only call. A coroutine runs on
+ * instead of interrupted. A coroutine runs on
  * {@code Dispatchers.IO}, and counts as running until it has completed. A {@code Flux} or a {@code Mono} counts as stopped as soon as it
  * is cancelled.
  *
@@ -46,9 +45,20 @@ import org.springframework.aot.hint.annotation.Reflective;
  * within one unit is not sent twice in a handover, if the loop checks the interrupt before the next one. A {@code finally} block can still
  * write a checkpoint to a replicated map. In a coroutine, wrap other steps that belong together in {@code withContext(NonCancellable)}.
  *
- * <p>A unit is cut short two seconds before the drain timeout, or if it is blocked for three seconds, as on {@code LISTEN}. The task's
- * first unit, and one that is older than 30 seconds, get only those three seconds. The {@link OnLeaderRevoked} methods of the task's own
- * bean follow the unit, and those of other beans can run during it.
+ * <p>A transaction is cut short after three seconds, and a call two seconds before the drain timeout. A call that may contain the whole
+ * loop has only three seconds: one that is older than 30 seconds, and the first unit of a task that has not checked its interrupt. The
+ * {@link OnLeaderRevoked} methods of the task's own bean follow the unit. Those of other beans run during it, unless their order is higher.
+ *
+ * <p>After the unit, a handover stops the task as follows:
+ *
+ * <ul>
+ *   <li>A loop that checks {@code Thread.currentThread().isInterrupted()} or {@code isLeader()} between its units has half a second to reach
+ *       that check, which ends it without an exception. Its cleanup, which belongs in a {@code finally} block, is interrupted after three
+ *       seconds. The check must be in the same jar as the task's method.
+ *   <li>The parallel workers of a suspending or reactive task wait before their next unit, and are cancelled half a second after the last
+ *       open one. A transaction that begins on an event loop cannot wait, so put it into a {@link LeaderOnly} method.
+ *   <li>Any other task is interrupted or cancelled as the unit ends, before it can take another message.
+ * </ul>
  *
  * <h2>Tasks that fail or do not stop</h2>
  *

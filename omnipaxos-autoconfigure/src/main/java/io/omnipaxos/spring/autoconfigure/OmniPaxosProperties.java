@@ -763,7 +763,8 @@ public record OmniPaxosProperties(
      * Leadership callbacks.
      *
      * @param revokeTimeout How long the successor waits for the OnLeaderRevoked callbacks of the outgoing leader, from 0. They run during
-     *     the drain. An OnLeaderElected callback that has run for this long is reported, and is interrupted when the leadership ends.
+     *     the drain, and the time begins again for those that wait for work.
+     *     An OnLeaderElected callback that has run for this long is reported, and is interrupted when the leadership ends.
      */
     public record Callback(@DefaultValue("10s") Duration revokeTimeout) {}
 

@@ -9,6 +9,7 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.preparation.WebThreads;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -135,7 +136,7 @@ class RequestThreadsTests {
                         TomcatConnectorCustomizer.class,
                         () -> connector -> ((AbstractProtocol<?>) connector.getProtocolHandler()).setMaxThreads(7))
                 .withPropertyValues("server.tomcat.threads.max=0")
-                .run(context -> assertThat(RequestThreadsFilter.maxThreads(context.getSourceApplicationContext()))
+                .run(context -> assertThat(WebThreads.max(context.getSourceApplicationContext()))
                         .isEqualTo(7));
     }
 

@@ -1,25 +1,32 @@
 package io.omnipaxos.internal.concurrent;
 
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The units of work of a leader task: its transactions, its leader-only calls and its calls of the log. A handover interrupts the task
  * between two units, because the successor would repeat one that was cut short.
  *
+ * <p>The code between two units may acknowledge the last message, or take the next one, and only the task knows where one ends and the
+ * other begins. A task that has a <em>stop point</em> gets a grace period to reach it. That is the {@linkplain #check check} of its
+ * loop or, for parallel workers, the start of their next unit. Any other task is interrupted as its unit ends.
+ *
  * <p>The static methods are for the thread that does the work, and have no effect unless it runs a task. The others are thread-safe.
  */
 public final class WorkUnits {
 
-    /** After three seconds without progress, a unit is taken to wait for an event, and not for a response. */
-    private static final int BLOCKED_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
+    /** The time for an open transaction, and for the cleanup of a task that has left its loop. */
+    private static final int LIMIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
-    /** A unit of this age is taken to be the task's whole loop. */
+    /** The time from the end of a unit to the stop point. */
+    private static final int GRACE_TICKS = StoppableCall.TICKS_PER_SECOND / 2;
+
+    /** A call of this age has only the time of a transaction, because it may contain the task's whole loop. */
     private static final long ENDLESS_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** For how long an interrupted task can still call the log. A loop may depend on the failure of such a call to end. */
@@ -31,6 +38,7 @@ public final class WorkUnits {
     private static final ThreadLocal<@Nullable WorkUnits> CURRENT = new ThreadLocal<>();
 
     private final StoppableCall call;
+    private final LongSupplier nanoTime;
     private final CompletableFuture<Void> unitEnded = new CompletableFuture<>();
 
     // Guarded by this.
@@ -43,26 +51,45 @@ public final class WorkUnits {
     /** Stops a task whose work runs on other threads, without blocking. Null for a blocking task. */
     private @Nullable Runnable cancellation;
 
-    private long beganNanos;
-    private boolean hasFinishedUnit;
+    private boolean hasStopPoint;
+    private boolean interruptedAfterUnit;
+
+    /** When the last transaction or leader-only call ended, or null before the first. */
+    private @Nullable Long endedNanos;
+
     private @Nullable Long cleanupBeganNanos;
-    private long cpuNanos;
-    private int idleTicks;
+
+    /** The ticks since the stop was requested. */
     private int ticks;
 
-    private record Unit(Object key, boolean logCall, BooleanSupplier hasEnded) {}
+    /** The last tick at which no unit was open. */
+    private int openedTick;
+
+    /** Before this tick, the task is not interrupted between units. */
+    private int graceEndTick;
+
+    public enum Kind {
+        TRANSACTION,
+        /** Its code changes threads, so the units within it cannot be told from those of other workers. */
+        REACTIVE_TRANSACTION,
+        CALL,
+        LOG_CALL
+    }
+
+    private record Unit(Object key, Kind kind, BooleanSupplier hasEnded, Thread thread, long beganNanos) {}
 
     private enum State {
         RUNNING,
-        /** The interrupt is due at the end of the open unit. */
+        /** The interrupt is due once no unit is open and the grace period has ended. */
         DEFERRED,
         INTERRUPTED,
         /** No unit is protected any more. */
         ENFORCED
     }
 
-    public WorkUnits(StoppableCall call) {
+    public WorkUnits(StoppableCall call, LongSupplier nanoTime) {
         this.call = call;
+        this.nanoTime = nanoTime;
     }
 
     /** Called by the task's thread before the task. */
@@ -84,28 +111,45 @@ public final class WorkUnits {
         }
     }
 
-    /**
-     * Declares that the calling thread's task continues on other threads, while this one waits for it.
-     *
-     * @param cancellation replaces the interrupt at the end of a unit, which would reach the task only after it has begun the next one
-     * @return null unless the thread runs a task
-     */
-    public static @Nullable WorkUnits delegate(Runnable cancellation) {
-        WorkUnits units = CURRENT.get();
-        if (units != null) {
-            synchronized (units) {
-                units.cancellation = cancellation;
-            }
-        }
-        return units;
+    /** Returns null unless the calling thread runs a task. */
+    public static @Nullable WorkUnits current() {
+        return CURRENT.get();
     }
 
-    /** Begins a unit of a {@linkplain #delegate delegated} task, and returns its end. Any thread may call either. */
-    public Runnable beginDelegated() {
+    /**
+     * Declares that the task continues on other threads, while its own waits for it.
+     *
+     * @param cancel replaces the interrupt at the end of a unit, which would reach the task only after it has begun the next one
+     */
+    public synchronized void delegate(Runnable cancel) {
+        cancellation = cancel;
+    }
+
+    /** Returns whether the calling thread may be within an open transaction of a {@linkplain #delegate delegated} task. */
+    public synchronized boolean mayBeInTransaction() {
+        return open.stream()
+                .anyMatch(unit -> unit.kind() == Kind.REACTIVE_TRANSACTION
+                        || (unit.kind() == Kind.TRANSACTION && unit.thread().equals(Thread.currentThread())));
+    }
+
+    /**
+     * Begins a unit of a delegated task, and returns its end. Any thread may call either.
+     *
+     * @param nested whether it is part of an open unit
+     * @param canWait whether the caller can wait for the task's cancellation
+     * @return null if the caller must wait for that, so that the open units of other workers can end
+     */
+    public @Nullable Runnable beginDelegated(Kind kind, boolean nested, boolean canWait) {
         Object key = new Object();
         Runnable due;
         synchronized (this) {
-            open.add(new Unit(key, false, () -> false));
+            if (!nested) {
+                hasStopPoint = canWait && (hasStopPoint || !open.isEmpty());
+                if (canWait && state == State.DEFERRED) {
+                    return null;
+                }
+            }
+            add(key, kind, () -> false);
             due = state == State.RUNNING || state == State.DEFERRED ? null : cancellation;
         }
         if (due != null) {
@@ -115,33 +159,20 @@ public final class WorkUnits {
         return () -> close(key);
     }
 
-    /** Returns whether the calling thread runs a task. */
-    public static boolean isInTask() {
-        return CURRENT.get() != null;
-    }
-
     /**
-     * Begins a unit, or a part of the open one.
+     * Begins a unit, or a part of the open one. A call of the log also succeeds just after the interrupt, because it may write a
+     * checkpoint.
      *
      * @param hasEnded whether it has ended without a call of {@link #end}
      */
-    public static void begin(Object key, BooleanSupplier hasEnded) {
+    public static void begin(Object key, Kind kind, BooleanSupplier hasEnded) {
         WorkUnits units = CURRENT.get();
         if (units != null) {
-            units.open(new Unit(key, false, hasEnded));
+            units.open(key, kind, hasEnded);
         }
     }
 
-    /** As {@link #begin}, for a call of the log, which also succeeds just after the interrupt. It may write a checkpoint. */
-    public static void beginLogCall(Object key) {
-        WorkUnits units = CURRENT.get();
-        if (units != null) {
-            units.open(new Unit(key, true, () -> false));
-            units.allowCleanup();
-        }
-    }
-
-    /** Ends a unit, and sets the interrupt status if the task has been asked to stop meanwhile. */
+    /** Ends a unit, and sets the interrupt status if that is due. */
     public static void end(Object key) {
         WorkUnits units = CURRENT.get();
         if (units != null) {
@@ -149,17 +180,44 @@ public final class WorkUnits {
         }
     }
 
-    private void open(Unit unit) {
+    /** Returns whether a {@link #check} would have an effect, so that the caller can skip an expensive test. */
+    public synchronized boolean awaitsCheck() {
+        return open.isEmpty() && cancellation == null && (!hasStopPoint || state == State.DEFERRED);
+    }
+
+    /**
+     * Called when the task's own code checks whether it should continue, and returns true if it should stop. The interrupt status stays
+     * clear, as after an {@link InterruptedException}, so the task can block in its cleanup.
+     */
+    public synchronized boolean check() {
+        if (!awaitsCheck()) {
+            return false;
+        }
+        hasStopPoint = true;
+        if (state == State.DEFERRED && unitEnded.complete(null)) {
+            graceEndTick = ticks + LIMIT_TICKS;
+        }
+        return state == State.DEFERRED;
+    }
+
+    private synchronized void add(Object key, Kind kind, BooleanSupplier hasEnded) {
+        open.removeIf(earlier -> earlier.hasEnded().getAsBoolean());
+        openedTick = open.isEmpty() ? ticks : openedTick;
+        open.add(new Unit(key, kind, hasEnded, Thread.currentThread(), nanoTime.getAsLong()));
+    }
+
+    private void open(Object key, Kind kind, BooleanSupplier hasEnded) {
         Interrupter arriving;
         synchronized (this) {
-            open.removeIf(earlier -> earlier.hasEnded().getAsBoolean());
-            beganNanos = open.isEmpty() ? System.nanoTime() : beganNanos;
-            open.add(unit);
+            add(key, kind, hasEnded);
             arriving = state == State.INTERRUPTED ? sent : null;
             sent = arriving == null ? sent : null;
         }
         if (arriving != null) {
             defer(!arriving.end());
+        }
+        if (kind == Kind.LOG_CALL) {
+            allowCleanup();
         }
     }
 
@@ -167,9 +225,9 @@ public final class WorkUnits {
         if (state == State.INTERRUPTED
                 && open.size() == 1
                 && Thread.currentThread().isInterrupted()) {
-            long began = cleanupBeganNanos == null ? System.nanoTime() : cleanupBeganNanos;
+            long began = cleanupBeganNanos == null ? nanoTime.getAsLong() : cleanupBeganNanos;
             cleanupBeganNanos = began;
-            if (System.nanoTime() - began < CLEANUP_NANOS) {
+            if (nanoTime.getAsLong() - began < CLEANUP_NANOS) {
                 defer(false);
             }
         }
@@ -196,70 +254,97 @@ public final class WorkUnits {
     /** Returns the cancellation if that is due instead of an interrupt. */
     @SuppressWarnings("ReferenceEquality")
     private synchronized @Nullable Runnable closeAndInterrupt(Object key) {
-        boolean logCall = !open.isEmpty() && open.get(0).logCall();
-        if (open.removeIf(unit -> unit.key() == key) && open.isEmpty()) {
-            hasFinishedUnit |= !logCall;
-            if (state == State.DEFERRED) {
-                state = State.INTERRUPTED;
-                if (cancellation != null) {
-                    return cancellation;
-                }
-                Thread.currentThread().interrupt();
-                unitEnded.complete(null);
-            }
+        boolean oldest =
+                !open.isEmpty() && open.get(0).key() == key && open.get(0).kind() != Kind.LOG_CALL;
+        if (oldest) {
+            endedNanos = nanoTime.getAsLong();
         }
-        return null;
+        if (!open.removeIf(unit -> unit.key() == key) || !open.isEmpty() || state != State.DEFERRED) {
+            return null;
+        }
+        // A later unit gets no grace period, or an inner loop would extend it without end.
+        if (oldest && openedTick <= GRACE_TICKS) {
+            extendGrace();
+        }
+        if (isInGrace()) {
+            return null;
+        }
+        state = State.INTERRUPTED;
+        if (cancellation == null) {
+            interruptedAfterUnit |= oldest;
+            Thread.currentThread().interrupt();
+            unitEnded.complete(null);
+        }
+        return cancellation;
     }
 
-    /** Interrupts the task, or returns false if that waits for the end of a unit. Does not block. */
+    private void extendGrace() {
+        graceEndTick = Math.max(graceEndTick, ticks + GRACE_TICKS + 1);
+    }
+
+    private boolean isInGrace() {
+        return hasStopPoint && ticks < graceEndTick;
+    }
+
+    /** Interrupts the task, or returns false if that waits for the end of a unit or for the stop point. Does not block. */
     public synchronized boolean interruptBetweenUnits() {
-        if (state == State.RUNNING && open.isEmpty()) {
-            state = State.INTERRUPTED;
-            sent = new Interrupter(call.thread());
-            sent.interruptInBackground();
-            unitEnded.complete(null);
-        } else if (state == State.RUNNING) {
+        if (state == State.RUNNING) {
             state = State.DEFERRED;
+            if (endedNanos != null && nanoTime.getAsLong() - endedNanos < GRACE_TICKS * StoppableCall.TICK.toNanos()) {
+                extendGrace();
+            }
+            interruptIfDue();
         }
         return state != State.DEFERRED;
     }
 
-    /** Completes once the unit that {@link #interruptBetweenUnits} has found open has ended or is interrupted. */
+    private void interruptIfDue() {
+        if (state == State.DEFERRED && open.isEmpty() && !isInGrace()) {
+            state = State.INTERRUPTED;
+            interruptedAfterUnit |= graceEndTick > 0 && hasStopPoint && cancellation == null;
+            sent = new Interrupter(call.thread());
+            sent.interruptInBackground();
+            unitEnded.complete(null);
+        }
+    }
+
+    /** Completes once the task has been interrupted or has reached its stop point, after {@link #interruptBetweenUnits}. */
     public CompletableFuture<Void> unitEnded() {
         return unitEnded.copy();
     }
 
+    /** Returns whether the interrupt may have hit a step that completes a unit, such as an acknowledgement. */
+    public synchronized boolean wasInterruptedAfterUnit() {
+        return interruptedAfterUnit;
+    }
+
     /**
-     * Called with each tick after {@link #interruptBetweenUnits}. Interrupts a unit that is blocked, or is running out of time.
+     * Called with each tick after {@link #interruptBetweenUnits}. Interrupts a task that has run out of time.
      *
      * @param drainTimeout that of the handover that waits for the task, or zero if none does
+     * @return whether this tick has cut a unit short
      */
-    public synchronized void tick(Duration drainTimeout) {
+    public synchronized boolean tick(Duration drainTimeout) {
         long reserve = Math.min(CLEANUP_RESERVE.toMillis(), drainTimeout.toMillis() / 2);
         boolean late = ++ticks * StoppableCall.TICK.toMillis() > drainTimeout.toMillis() - reserve;
-        if (state == State.DEFERRED && (late || isBlocked())) {
+        boolean overdue = !open.isEmpty()
+                && ticks - openedTick >= LIMIT_TICKS
+                && open.stream().noneMatch(this::hasDrainTimeout);
+        boolean interrupts = state == State.DEFERRED && (late || overdue);
+        if (interrupts) {
             state = State.INTERRUPTED;
             call.interrupt();
             unitEnded.complete(null);
         }
+        interruptIfDue();
         state = drainTimeout.isZero() ? State.ENFORCED : state;
+        return interrupts && !open.isEmpty();
     }
 
-    /** The thread's state says nothing: it is runnable in a socket read, and waiting in an HTTP call. */
-    private boolean isBlocked() {
-        long before = cpuNanos;
-        cpuNanos = cpuTime();
-        boolean mayEnd = hasFinishedUnit && System.nanoTime() - beganNanos < ENDLESS_NANOS;
-        idleTicks = mayEnd && cpuNanos != before ? 0 : idleTicks + 1;
-        return idleTicks >= BLOCKED_TICKS;
-    }
-
-    private long cpuTime() {
-        try {
-            return ManagementFactory.getThreadMXBean()
-                    .getThreadCpuTime(call.thread().getId());
-        } catch (UnsupportedOperationException | LinkageError unavailable) {
-            return 0;
-        }
+    /** A call that contains the task's whole loop would delay each handover by the drain timeout. */
+    private boolean hasDrainTimeout(Unit unit) {
+        return unit.kind() == Kind.CALL
+                && (hasStopPoint || endedNanos != null)
+                && nanoTime.getAsLong() - unit.beganNanos() < ENDLESS_NANOS;
     }
 }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +34,7 @@ public final class CallbackQueue {
     /** Independent of the election timeout: a tenure resumes with the first renewal after a pause. */
     private static final int RESUMPTION_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
-    /** A callback that waits for a shorter time is taken to wait for a response, as in an HTTP call. */
-    private static final long BLOCKED_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long SLOW_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final ThreadLocal<@Nullable Call> CURRENT = new ThreadLocal<>();
 
@@ -56,6 +55,12 @@ public final class CallbackQueue {
     private boolean ticking;
     private boolean resumed;
     private long ticksSinceTerm;
+
+    /** The time of the callbacks that have returned since the queue was last empty. */
+    private long busyNanos;
+
+    /** The work that the queue has last waited for. The wait continues unless this is complete. */
+    private volatile CompletableFuture<?> awaitedWork = CompletableFuture.completedFuture(null);
 
     /** The revocations up to this sequence number do not wait for an overdue callback. */
     private long enforcedSequence;
@@ -124,6 +129,47 @@ public final class CallbackQueue {
         } else {
             call.followers.add(step);
         }
+    }
+
+    /** As {@link #continueWith}, with a step that waits for leader-only work. That wait counts toward no callback's limit. */
+    public static void continueAfter(CompletableFuture<?> work) {
+        continueWith(awaiting(work));
+    }
+
+    /** Runs a step after those of all listeners for the current notification, once the term has {@linkplain Term#drained drained}. */
+    public static void continueAfterDrain(CallbackStep step) {
+        Call call = CURRENT.get();
+        if (call == null) {
+            step.action().run();
+        } else {
+            call.queue().insertBefore(call.sequence + 1, List.of(awaiting(call.term.drained()), step), call);
+        }
+    }
+
+    private static CallbackStep awaiting(CompletableFuture<?> work) {
+        return CallbackStep.internal(() -> {
+            CallbackQueue queue = current();
+            if (queue != null) {
+                queue.awaitedWork = work;
+            }
+            work.join();
+        });
+    }
+
+    private synchronized void insertBefore(long sequence, List<CallbackStep> steps, Call cause) {
+        int position = (int) waiting.stream()
+                .takeWhile(earlier -> earlier.sequence < sequence)
+                .count();
+        waiting.addAll(position, calls(steps, cause.sequence, cause.term));
+    }
+
+    CompletableFuture<?> awaitedWork() {
+        return awaitedWork;
+    }
+
+    /** Declares that the current term ends in a handover. */
+    synchronized void drainUntil(CompletableFuture<?> end) {
+        term.drainUntil(end);
     }
 
     /** Wraps the actions that the calling thread's step has passed to {@link #continueWith}. */
@@ -298,10 +344,9 @@ public final class CallbackQueue {
         } else if (Objects.equals(lastInterrupted, call.step.description())) {
             lastInterrupted = null;
         }
-        int position = (int) waiting.stream()
-                .takeWhile(earlier -> earlier.sequence < call.sequence)
-                .count();
-        waiting.addAll(position, calls(call.followers, call.sequence, call.term));
+        insertBefore(call.sequence, call.followers, call);
+        long took = call.step.description() == null ? 0 : System.nanoTime() - call.beganNanos;
+        busyNanos = waiting.stream().allMatch(this::mustWait) ? 0 : busyNanos + took;
         return begin(sequence, null);
     }
 
@@ -324,6 +369,9 @@ public final class CallbackQueue {
             String description = call.step.description();
             if (description != null && !call.execution().waitsForShutdown()) {
                 watch(call, description);
+            } else if (description != null && call.is(Kind.REVOKED)) {
+                // It has begun a shutdown, which waits for the handover, and so for the remaining revoked callbacks.
+                abandon(call);
             }
         }
     }
@@ -354,7 +402,10 @@ public final class CallbackQueue {
         // Elected callbacks keep their order while the leadership lasts, because they may depend on each other.
         if (revocation != null || (!call.is(Kind.ELECTED) && election != null)) {
             boolean interrupts = revocation != null && !call.is(Kind.REVOKED);
-            execution.stop(() -> interrupts && cancelEndedTerms(description), () -> abandon(call, description));
+            execution.stop(() -> interrupts && cancelEndedTerms(description), () -> {
+                log.callbackIsAbandoned(description, execution.thread());
+                abandon(call);
+            });
         }
     }
 
@@ -364,8 +415,7 @@ public final class CallbackQueue {
         return true;
     }
 
-    private void abandon(Call call, String description) {
-        log.callbackIsAbandoned(description, call.execution().thread());
+    private void abandon(Call call) {
         release(call);
         abandoned.add(call);
         continueOnSpareThread();
@@ -383,6 +433,9 @@ public final class CallbackQueue {
     }
 
     synchronized CallbackProgress progress() {
+        if (!awaitedWork.isDone()) {
+            return CallbackProgress.IDLE;
+        }
         Call call = running;
         if (call == null) {
             return waiting.stream().allMatch(this::mustWait) ? CallbackProgress.IDLE : CallbackProgress.RUNNING;
@@ -391,16 +444,9 @@ public final class CallbackQueue {
         if (execution.isOverdue() || execution.waitsForShutdown()) {
             return CallbackProgress.OVERDUE;
         }
-        return System.nanoTime() - call.beganNanos >= BLOCKED_NANOS && waitsForAnotherThread(execution.thread())
-                ? CallbackProgress.BLOCKED
+        return busyNanos + System.nanoTime() - call.beganNanos >= SLOW_NANOS
+                ? CallbackProgress.SLOW
                 : CallbackProgress.RUNNING;
-    }
-
-    /** A thread that sleeps has no blocker. */
-    private static boolean waitsForAnotherThread(Thread thread) {
-        Thread.State state = thread.getState();
-        return state != Thread.State.RUNNABLE
-                && (state != Thread.State.TIMED_WAITING || LockSupport.getBlocker(thread) != null);
     }
 
     /** Returns the threads that are running a callback. */

@@ -7,6 +7,7 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.concurrent.StoppableCall;
+import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.Listeners.Election;
 import io.omnipaxos.internal.timing.Timings;
@@ -94,6 +95,8 @@ public final class LocalLeadership implements Leadership {
         private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
         private final CompletableFuture<Void> drained = new CompletableFuture<>();
+        private final CompletableFuture<Void> leaseLost = new CompletableFuture<>();
+        private final CompletableFuture<Void> callbacksReturned = new CompletableFuture<>();
         private boolean limited;
         private boolean late;
         private volatile boolean released;
@@ -187,18 +190,16 @@ public final class LocalLeadership implements Leadership {
         context.events().accept(NodeEvent.Kind.HANDOVER, log.named("a handover begins: " + reason));
         admissions.stopFor(ballot);
         admissions.closeWorkOn(ShutdownThreads::waitsForShutdown);
+        current.callbacks().drainUntil(CompletableFuture.anyOf(begun.drained, begun.leaseLost, begun.over));
         CompletableFuture<Void> revoked = listeners.revoked(current.callbacks(), reason);
         if (current.callbacks().threads().stream().anyMatch(ShutdownThreads::waitsForShutdown)) {
             log.callbackEndsApplication();
             revoked.complete(null);
         }
-        CompletableFuture<Void> returned =
-                context.bounded(revoked, context.settings().revokeTimeout(), () -> {
-                    begun.late = true;
-                    log.callbackIsLate(context);
-                });
-        CompletableFuture<Void> unused = drained(ballot).thenRun(() -> begun.drained.complete(null));
-        unused = CompletableFuture.allOf(returned, begun.drained, grantor.readyToRelease())
+        CompletableFuture<Void> unused = revoked.thenRun(() -> begun.callbacksReturned.complete(null));
+        limitCallbacks(current, begun, context.settings().revokeTimeout());
+        unused = drained(ballot).thenRun(() -> begun.drained.complete(null));
+        unused = CompletableFuture.allOf(begun.callbacksReturned, begun.drained, grantor.readyToRelease())
                 .thenRun(() -> {
                     begun.released = true;
                     grantor.release(ballot, successor);
@@ -208,6 +209,24 @@ public final class LocalLeadership implements Leadership {
                     current.releaseFailure().report(failure);
                     return null;
                 });
+    }
+
+    /** The revoke timeout begins again after each wait of the callbacks for running work. */
+    private void limitCallbacks(Started current, Handover running, Duration remaining) {
+        LeadershipContext context = current.context();
+        CompletableFuture<?> awaited = current.callbacks().awaitedWork();
+        boolean waits = !awaited.isDone();
+        Duration step = waits || remaining.compareTo(StoppableCall.TICK) > 0 ? StoppableCall.TICK : remaining;
+        context.limit(running.callbacksReturned.copy(), step, () -> {
+            if (waits || !awaited.equals(current.callbacks().awaitedWork())) {
+                limitCallbacks(current, running, context.settings().revokeTimeout());
+            } else if (!step.equals(remaining)) {
+                limitCallbacks(current, running, remaining.minus(step));
+            } else if (running.callbacksReturned.complete(null)) {
+                running.late = true;
+                log.callbackIsLate(context);
+            }
+        });
     }
 
     /** Starts the drain timeout of the handover in progress, if there is one without it. */
@@ -252,6 +271,7 @@ public final class LocalLeadership implements Leadership {
             suspended = true;
             reportEnd(started(), tenure, reason);
             if (handover != null) {
+                handover.leaseLost.complete(null);
                 started().requests().answer(CompletableFuture.completedFuture(0L));
             }
         }
@@ -396,6 +416,10 @@ public final class LocalLeadership implements Leadership {
     @SuppressWarnings("deprecation")
     public boolean isLeader() {
         noteUse();
+        WorkUnits task = WorkUnits.current();
+        if (task != null && !QuietChecks.isQuiet()) {
+            boolean unused = task.check();
+        }
         Election election = listeners.election();
         boolean leads = admitsWork();
         if (!leads) {

@@ -23,6 +23,7 @@ public final class Term {
     private final Map<Object, Boolean> electedRegistrations = new WeakHashMap<>(2);
 
     private volatile boolean cancelled;
+    private volatile CompletableFuture<?> drained = CompletableFuture.completedFuture(null);
 
     Term() {}
 
@@ -39,6 +40,15 @@ public final class Term {
     /** Passes the next term to an action, which must not block, if the tenure has resumed and its callbacks wait for an overdue one. */
     public void onDelayedResumption(Consumer<Term> action) {
         CompletableFuture<Void> unused = resumed.thenAccept(action);
+    }
+
+    /** Completes once the work that the term's handover waits for has ended, or the lease is lost. Complete outside a handover. */
+    public CompletableFuture<?> drained() {
+        return drained.copy();
+    }
+
+    void drainUntil(CompletableFuture<?> end) {
+        drained = end;
     }
 
     public boolean hasEnded() {

@@ -5,8 +5,8 @@ public enum CallbackProgress {
     /** No callback is running or due. */
     IDLE,
     RUNNING,
-    /** The running callback has taken some time, and now waits for another thread, to which it may have handed work. */
-    BLOCKED,
+    /** The callbacks have been running for at least a second. */
+    SLOW,
     /** The running callback may never return. */
     OVERDUE
 }

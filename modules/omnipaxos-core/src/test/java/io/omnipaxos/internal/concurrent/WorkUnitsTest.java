@@ -3,12 +3,12 @@ package io.omnipaxos.internal.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.lang.management.ManagementFactory;
+import io.omnipaxos.internal.concurrent.WorkUnits.Kind;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -20,11 +20,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The test's own thread is the task. */
 class WorkUnitsTest {
 
-    private static final int BLOCKED_TICKS = 30;
+    private static final int LIMIT_TICKS = 30;
+    private static final int GRACE_TICKS = 5;
     private static final Duration DRAIN = Duration.ofMinutes(1);
 
     private final StoppableCall call = new StoppableCall(Thread.currentThread(), Duration.ZERO, Duration.ZERO);
-    private final WorkUnits units = new WorkUnits(call);
+    private final AtomicLong nanos = new AtomicLong();
+    private final WorkUnits units = new WorkUnits(call, nanos::get);
 
     @BeforeEach
     void attach() {
@@ -69,12 +71,12 @@ class WorkUnitsTest {
     @Test
     void aDelegatedUnitThatBeginsAfterTheStopCancelsItsTaskFirst() {
         AtomicInteger cancellations = new AtomicInteger();
-        WorkUnits.delegate(cancellations::incrementAndGet);
-        units.beginDelegated().run();
+        units.delegate(cancellations::incrementAndGet);
+        units.beginDelegated(Kind.TRANSACTION, false, true).run();
         assertThat(cancellations).hasValue(0);
 
         units.interruptBetweenUnits();
-        units.beginDelegated();
+        units.beginDelegated(Kind.TRANSACTION, false, true);
 
         assertThat(cancellations).hasValue(1);
     }
@@ -98,7 +100,7 @@ class WorkUnitsTest {
         WorkUnits.end("transaction");
         units.tick(handover ? DRAIN : Duration.ZERO);
 
-        WorkUnits.beginLogCall("put");
+        WorkUnits.begin("put", Kind.LOG_CALL, () -> false);
         assertThat(Thread.currentThread().isInterrupted()).isNotEqualTo(handover);
 
         WorkUnits.end("put");
@@ -129,12 +131,12 @@ class WorkUnitsTest {
 
     @Test
     void aFirstUnitIsInterruptedAfterThreeSeconds() {
-        WorkUnits.beginLogCall("checkpoint");
+        WorkUnits.begin("checkpoint", Kind.LOG_CALL, () -> false);
         WorkUnits.end("checkpoint");
-        begin("loop");
+        WorkUnits.begin("loop", Kind.CALL, () -> false);
         units.interruptBetweenUnits();
 
-        tick(BLOCKED_TICKS - 1);
+        tick(LIMIT_TICKS - 1);
         assertThat(units.interruptBetweenUnits()).isFalse();
 
         tick(1);
@@ -142,33 +144,131 @@ class WorkUnitsTest {
     }
 
     @Test
-    void aLaterUnitIsInterruptedOnlyOnceItMakesNoProgress() {
-        begin("first");
-        WorkUnits.end("first");
+    void aTransactionHasThreeSecondsEvenIfItIsBusy() {
+        complete("first");
         begin("second");
         units.interruptBetweenUnits();
 
-        // The ticks themselves use this thread's processor time.
-        for (int tick = 0; tick < 2 * BLOCKED_TICKS; tick++) {
-            long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-            while (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() == before) {
-                Thread.onSpinWait();
-            }
-            tick(1);
-        }
+        tick(LIMIT_TICKS - 1);
         assertThat(units.interruptBetweenUnits()).isFalse();
 
-        CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> {
-            while (!units.interruptBetweenUnits()) {
-                tick(1);
-            }
-        });
+        assertThat(units.tick(DRAIN)).as("cut short").isTrue();
+        awaitInterrupt();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCallInALoopHasTheDrainTimeoutUntilItIsThirtySecondsOld(boolean checks) {
+        if (checks) {
+            units.check();
+        } else {
+            complete("first");
+        }
+        WorkUnits.begin("call", Kind.CALL, () -> false);
+        units.interruptBetweenUnits();
+
+        tick(10 * LIMIT_TICKS);
+        assertThat(units.interruptBetweenUnits()).isFalse();
+
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(30));
+        tick(1);
+        awaitInterrupt();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTaskThatChecksHasHalfASecondAfterItsUnit(boolean stoppedInUnit) {
+        units.check();
+        begin("transaction");
+        if (stoppedInUnit) {
+            units.interruptBetweenUnits();
+            tick(LIMIT_TICKS - 1);
+        }
+        WorkUnits.end("transaction");
+        units.interruptBetweenUnits();
+
+        tick(GRACE_TICKS);
+        assertThat(units.unitEnded()).isNotDone();
+
+        tick(1);
+        awaitInterrupt();
+        assertThat(units.wasInterruptedAfterUnit()).isTrue();
+    }
+
+    @Test
+    void anIdleTaskIsInterruptedAtOnce() {
+        units.check();
+        complete("transaction");
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(500));
+
+        assertThat(units.interruptBetweenUnits()).isTrue();
+        assertThat(units.wasInterruptedAfterUnit()).isFalse();
+    }
+
+    @Test
+    void theCheckAfterTheUnitStopsTheLoopAndLeavesThreeSecondsForItsCleanup() {
+        assertThat(units.check()).isFalse();
+        begin("transaction");
+        units.interruptBetweenUnits();
+        assertThat(units.check()).isFalse();
+        WorkUnits.end("transaction");
+
+        assertThat(units.check()).isTrue();
+        assertThat(units.unitEnded()).isDone();
+        tick(LIMIT_TICKS - 1);
+        assertThat(units.check()).isTrue();
+        assertThat(Thread.interrupted()).isFalse();
+
+        tick(1);
+        awaitInterrupt();
+    }
+
+    @Test
+    void anInnerLoopDoesNotExtendTheGracePeriodWithoutEnd() {
+        units.check();
+        complete("transaction");
+        units.interruptBetweenUnits();
+
+        for (int round = 0; round <= 2 * GRACE_TICKS; round++) {
+            complete("transaction");
+            tick(1);
+        }
+
+        awaitInterrupt();
+    }
+
+    @Test
+    void aLostLeaseLeavesNoGracePeriod() {
+        units.check();
+        complete("transaction");
+        units.interruptBetweenUnits();
+
+        units.tick(Duration.ZERO);
+
+        awaitInterrupt();
+    }
+
+    @Test
+    void parallelWorkersFinishTheirUnitsAndBeginNoOther() {
+        units.delegate(() -> {});
+        Runnable first = units.beginDelegated(Kind.TRANSACTION, false, true);
+        Runnable second = units.beginDelegated(Kind.TRANSACTION, false, true);
+        units.interruptBetweenUnits();
+
+        first.run();
+        assertThat(units.beginDelegated(Kind.TRANSACTION, false, true)).isNull();
+        units.beginDelegated(Kind.TRANSACTION, true, true).run();
+        second.run();
+        tick(GRACE_TICKS);
+        assertThat(units.unitEnded()).isNotDone();
+
+        tick(1);
         awaitInterrupt();
     }
 
     @Test
     void aUnitWhoseEndWasNotReportedDoesNotHideTheNextOne() {
-        WorkUnits.begin("failed", () -> true);
+        WorkUnits.begin("failed", Kind.TRANSACTION, () -> true);
         begin("transaction");
         units.interruptBetweenUnits();
 
@@ -178,7 +278,12 @@ class WorkUnitsTest {
     }
 
     private static void begin(String unit) {
-        WorkUnits.begin(unit, () -> false);
+        WorkUnits.begin(unit, Kind.TRANSACTION, () -> false);
+    }
+
+    private static void complete(String unit) {
+        begin(unit);
+        WorkUnits.end(unit);
     }
 
     private void tick(int count) {

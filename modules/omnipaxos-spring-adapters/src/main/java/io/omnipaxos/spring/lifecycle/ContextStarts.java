@@ -27,6 +27,7 @@ final class ContextStarts {
     private final ConfigurableListableBeanFactory beanFactory;
     private final Runnable beforeStop;
     private final Set<String> beanNames = ConcurrentHashMap.newKeySet();
+    private final Set<String> stoppedAfterDrain = ConcurrentHashMap.newKeySet();
     private final Map<Object, ContainerRegistry> registries = new ConcurrentHashMap<>();
 
     private volatile boolean installed;
@@ -39,6 +40,11 @@ final class ContextStarts {
 
     void excludeBean(String beanName) {
         beanNames.add(beanName);
+    }
+
+    /** The context would stop the bean while the handover still waits for the work that uses it. */
+    void excludeFromStops(String beanName) {
+        stoppedAfterDrain.add(beanName);
     }
 
     void excludeContainer(Object registry, SmartLifecycle container, String description) {
@@ -90,7 +96,13 @@ final class ContextStarts {
             return result;
         }
         if (call.getArguments()[0] instanceof String name && beanNames.contains(name)) {
-            return standIn(bean, () -> {});
+            SmartLifecycle standIn = standIn(bean, () -> {});
+            return stoppedAfterDrain.contains(name)
+                    ? proxy(
+                            SmartLifecycle.class,
+                            standIn,
+                            each -> each.getMethod().getName().equals("isRunning") ? false : each.proceed())
+                    : standIn;
         }
         ContainerRegistry registry = registries.get(bean);
         return registry == null ? bean : standIn(bean, registry::startOthers);

@@ -71,9 +71,12 @@ public final class LeaderLifecyclePostProcessor
         if (!(bean instanceof SmartLifecycle component) || bean instanceof FactoryBean || !definition.isSingleton()) {
             throw unsupported(beanName);
         }
-        LifecycleGroup group = lifecycles.get().group(annotation.name(), describe(beanName));
+        LifecycleGroup group = lifecycles.get().group(annotation, describe(beanName));
         groups.put(beanName, group);
         lifecycles.get().contextStarts().excludeBean(beanName);
+        if (annotation.usedByWork()) {
+            lifecycles.get().contextStarts().excludeFromStops(beanName);
+        }
         ListenerContainers.protect(describe(beanName), component, group)
                 .ifPresent(member -> containers.put(beanName, member));
         return bean;

@@ -2,14 +2,18 @@ package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.node.ComponentProblem;
+import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
@@ -32,11 +36,12 @@ public final class LeaderLifecycles
     private final LeadershipNames names;
     private final SimpleAsyncTaskExecutor executor = new SimpleAsyncTaskExecutor("omnipaxos-lifecycle-");
 
-    /** By the name of the leadership, which is empty for the unnamed one. */
-    private final Map<String, LifecycleGroup> groups = new ConcurrentHashMap<>();
+    /** In the order of their start: the components that work uses come first. */
+    private final NavigableMap<Key, LifecycleGroup> groups = new ConcurrentSkipListMap<>(
+            Comparator.comparing(Key::usedByWork).reversed().thenComparing(Key::name));
 
     /** Ends the subscription of each group. Guarded by itself. */
-    private final Map<String, Runnable> subscriptions = new HashMap<>();
+    private final Map<Key, Runnable> subscriptions = new HashMap<>();
 
     private final ContextStarts contextStarts;
 
@@ -45,6 +50,9 @@ public final class LeaderLifecycles
 
     /** The context has begun to stop components, which it does in their own phases. */
     private volatile boolean contextStopping;
+
+    /** @param name empty for the unnamed leadership */
+    private record Key(String name, boolean usedByWork) {}
 
     public LeaderLifecycles(
             ConfigurableListableBeanFactory beanFactory, Supplier<Leadership> unnamed, Supplier<Leaderships> named) {
@@ -60,10 +68,25 @@ public final class LeaderLifecycles
 
     /** Returns the group of a leadership, whose name may contain placeholders. */
     LifecycleGroup group(String name, String description) {
-        String resolved = names.require(name, description);
-        LifecycleGroup group = groups.computeIfAbsent(resolved, this::createGroup);
+        return group(new Key(names.require(name, description), false));
+    }
+
+    LifecycleGroup group(LeaderLifecycle annotation, String description) {
+        Key key = new Key(names.require(annotation.name(), description), annotation.usedByWork());
+        LifecycleGroup group = group(key);
+        if (!key.usedByWork()) {
+            Preparations.of(beanFactory)
+                    .get(key.name())
+                    .undeclaredResources()
+                    .add("@LeaderLifecycle " + description, group::hasStarted);
+        }
+        return group;
+    }
+
+    private LifecycleGroup group(Key key) {
+        LifecycleGroup group = groups.computeIfAbsent(key, this::createGroup);
         if (running) {
-            subscribe(resolved, group);
+            subscribe(key, group);
         }
         return group;
     }
@@ -77,25 +100,28 @@ public final class LeaderLifecycles
                 .toList();
     }
 
-    private LifecycleGroup createGroup(String name) {
+    private LifecycleGroup createGroup(Key key) {
         return new LifecycleGroup(
-                SingletonSupplier.of(() -> leaderships.get(name)), () -> running && !contextStopping, executor);
+                SingletonSupplier.of(() -> leaderships.get(key.name())),
+                () -> running && (key.usedByWork() || !contextStopping),
+                executor);
     }
 
-    private void subscribe(String name, LifecycleGroup group) {
+    private void subscribe(Key key, LifecycleGroup group) {
         contextStarts.install();
         // Resolved here, so that no consumer thread looks up a bean.
         Leadership unused = group.leadership();
         synchronized (subscriptions) {
-            if (subscriptions.containsKey(name)) {
+            if (subscriptions.containsKey(key)) {
                 return;
             }
-            if (name.isEmpty()) {
+            if (key.name().isEmpty() || key.usedByWork()) {
                 // Registers the callbacks of the group, which is no bean so that other applications have none.
-                beanFactory.initializeBean(group, LifecycleGroup.class.getName());
-                subscriptions.put(name, () -> beanFactory.destroyBean(group));
+                Object callbacks = key.usedByWork() ? group.usedByWork(key.name()) : group;
+                beanFactory.initializeBean(callbacks, LifecycleGroup.class.getName());
+                subscriptions.put(key, () -> beanFactory.destroyBean(callbacks));
             } else {
-                subscriptions.put(name, leaderships.named().get().addListener(name, group)::close);
+                subscriptions.put(key, leaderships.named().get().addListener(key.name(), group)::close);
             }
         }
     }
@@ -113,7 +139,7 @@ public final class LeaderLifecycles
     @Override
     public void stop() {
         running = false;
-        groups.values().forEach(LifecycleGroup::reconcile);
+        groups.descendingMap().values().forEach(LifecycleGroup::reconcile);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.node.ComponentProblem;
+import io.omnipaxos.internal.preparation.LibraryCallbacks;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.CallbackStep;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
@@ -40,7 +41,7 @@ import org.springframework.core.annotation.Order;
  * that keeps failing. A component that fails to start does not fail the application. A container that other code starts
  * on a follower stops again at its first message.
  */
-final class LifecycleGroup implements LeadershipListener {
+final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
 
     /** Half of the default revoke timeout, so that an interrupted start can stop before a handover gives up. */
     private static final Duration START_LIMIT = Duration.ofSeconds(5);
@@ -70,6 +71,11 @@ final class LifecycleGroup implements LeadershipListener {
     private volatile boolean resumedEarly;
 
     private volatile long lastToken;
+
+    /** The token for which all members have had their first start. */
+    private volatile long startedToken;
+
+    private volatile boolean usedByWork;
     private volatile CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
     LifecycleGroup(Supplier<Leadership> leadership, BooleanSupplier contextRunning, Executor executor) {
@@ -80,6 +86,51 @@ final class LifecycleGroup implements LeadershipListener {
 
     Leadership leadership() {
         return leadership.get();
+    }
+
+    @Override
+    public String leadershipName() {
+        return "";
+    }
+
+    boolean hasStarted(long token) {
+        return startedToken >= token;
+    }
+
+    /** Returns the callbacks to register instead of the group's own, if leader-only work uses its members. */
+    LibraryCallbacks usedByWork(String name) {
+        usedByWork = true;
+        return new UsedByWork(name);
+    }
+
+    private final class UsedByWork implements LibraryCallbacks {
+
+        private final String name;
+
+        UsedByWork(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public String leadershipName() {
+            return name;
+        }
+
+        @OnLeaderElected
+        void start(Tenure tenure) {
+            elected(tenure);
+        }
+
+        @OnLeaderRevoked(usedByWork = true)
+        void stop() {
+            beginStop();
+            awaitStop();
+        }
+
+        @Override
+        public String toString() {
+            return "the @LeaderLifecycle beans with usedByWork";
+        }
     }
 
     void add(Member member) {
@@ -99,6 +150,7 @@ final class LifecycleGroup implements LeadershipListener {
         resumedEarly = false;
         follow(CallbackQueue.currentTerm());
         reconcile(CallbackQueue::continueWith);
+        CallbackQueue.continueWith(CallbackStep.internal(() -> startedToken = tenure.fencingToken()));
     }
 
     /** Stops and restarts the members without the callbacks, if an earlier callback delays those. */
@@ -106,9 +158,12 @@ final class LifecycleGroup implements LeadershipListener {
         elected = term;
         resumable = term;
         term.onDelayedRevocation(() -> {
-            if (term.equals(elected)) {
-                suspend();
-            }
+            CompletableFuture<?> due = usedByWork ? term.drained() : CompletableFuture.completedFuture(true);
+            CompletableFuture<Void> unused = due.thenRun(() -> {
+                if (term.equals(elected)) {
+                    suspend();
+                }
+            });
         });
         term.onDelayedResumption(next -> {
             if (term.equals(resumable)) {

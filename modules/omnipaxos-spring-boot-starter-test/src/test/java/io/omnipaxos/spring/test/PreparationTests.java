@@ -8,6 +8,7 @@ import io.omnipaxos.internal.node.OverdueCallbacks;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
+import io.omnipaxos.spring.OnLeaderRevoked;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,12 +16,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -29,8 +34,11 @@ import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** The work of a bean waits for that bean's elected callback, which here runs what each test sets. */
-@SpringBootTest(classes = PreparationTests.Application.class, properties = "omnipaxos.callback.revoke-timeout=1m")
+@SpringBootTest(
+        classes = PreparationTests.Application.class,
+        properties = {"omnipaxos.callback.revoke-timeout=1m", "server.tomcat.threads.max=4"})
 @AutoConfigureTestLeadership
+@ExtendWith(OutputCaptureExtension.class)
 class PreparationTests {
 
     private final CompletableFuture<Void> loading = new CompletableFuture<>();
@@ -71,18 +79,35 @@ class PreparationTests {
     }
 
     @Test
-    void aRequestThatMayHoldAConnectionGivesWayToABlockedCallback() {
-        CompletableFuture<?> elected = electAndLoad("");
+    void aRequestInATransactionRunsBesideASlowCallbackWithAWarning(CapturedOutput output) {
+        CompletableFuture<?> elected = electAndLoad("invoices");
 
         CompletableFuture<Boolean> request = waitingRequest(() -> {
-            TransactionSynchronizationManager.bindResource("pool", "connection");
-            return invoices.issue();
+            TransactionSynchronizationManager.setActualTransactionActive(true);
+            return invoices.issueNamed() || invoices.issueNamed();
         });
 
-        assertThatThrownBy(request::join)
-                .hasCauseInstanceOf(NotLeaderException.class)
-                .hasMessageContaining("connection");
+        assertThat(request.join()).as("the bean was loaded").isFalse();
+        assertThat(overdueCallbacks()).isEmpty();
+        assertThat(output)
+                .containsOnlyOnce(
+                        "Invoices.issueNamed() runs before the end of @OnLeaderElected Invoices.reloadNamed()");
         loaded.complete(null);
+        elected.join();
+    }
+
+    @Test
+    void onlyThreeQuartersOfTheWebThreadsWait() {
+        CompletableFuture<?> elected = electAndLoad("");
+        List<CompletableFuture<Boolean>> waiting =
+                Stream.generate(() -> waitingRequest(invoices::issue)).limit(3).toList();
+
+        assertThatThrownBy(waitingRequest(invoices::issue)::join)
+                .hasCauseInstanceOf(NotLeaderException.class)
+                .hasMessageContaining("too many requests");
+
+        loaded.complete(null);
+        assertThat(waiting).allMatch(CompletableFuture::join);
         elected.join();
     }
 
@@ -109,14 +134,16 @@ class PreparationTests {
     }
 
     @Test
-    void aWaitingRequestIsRejectedWhenAHandoverBegins() {
+    void aRequestThatAHandoverFindsWaitingRunsBetweenTheCallbacks() {
         CompletableFuture<?> elected = electAndLoad("");
         CompletableFuture<Boolean> request = waitingRequest(invoices::issue);
 
         CompletableFuture<Boolean> resigned = leadership.resign();
 
-        assertThatThrownBy(request::join).hasCauseInstanceOf(NotLeaderException.class);
+        await().until(() -> !leadership.isLeader());
         loaded.complete(null);
+
+        assertThat(request.join()).as("the bean was loaded").isTrue();
         CompletableFuture.allOf(elected, resigned).join();
     }
 
@@ -185,6 +212,11 @@ class PreparationTests {
             loaded = false;
             script.reload.run();
             loaded = true;
+        }
+
+        @OnLeaderRevoked
+        void discard() {
+            loaded = false;
         }
 
         @OnLeaderElected(name = "invoices")

@@ -5,8 +5,7 @@ import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +18,7 @@ final class MethodScope implements JobScope {
     private final JobService records;
     private volatile Runnable nameRequest = () -> {};
 
-    private volatile Supplier<Preparations.@Nullable Bean> bean = () -> null;
+    private volatile BiPredicate<TokenRenewal, Long> preparing = (leadership, token) -> false;
 
     MethodScope(String leadershipName, JobService records) {
         this.leadershipName = leadershipName;
@@ -30,14 +29,13 @@ final class MethodScope implements JobScope {
         nameRequest = request;
     }
 
-    void setBean(Supplier<Preparations.@Nullable Bean> lookup) {
-        bean = lookup;
+    void setBean(Object bean, Preparations preparations) {
+        preparing = (leadership, token) -> preparations.get(leadershipName).isPreparing(bean, leadership, token);
     }
 
     @Override
     public boolean isPreparing(TokenRenewal leadership, long token) {
-        Preparations.Bean known = bean.get();
-        return known != null && known.isPreparing(leadership, token);
+        return preparing.test(leadership, token);
     }
 
     @Override

@@ -160,7 +160,7 @@ public final class NodeJobs implements AutoCloseable {
     public void setBean(String name, Object bean, Preparations preparations) {
         Job job = jobs.get(name);
         if (job != null && job.scope() instanceof MethodScope scope) {
-            scope.setBean(() -> preparations.find(scope.leadershipName(), bean));
+            scope.setBean(bean, preparations);
         }
     }
 

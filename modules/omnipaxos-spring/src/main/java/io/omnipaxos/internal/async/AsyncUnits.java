@@ -1,30 +1,101 @@
 package io.omnipaxos.internal.async;
 
 import io.omnipaxos.internal.concurrent.WorkUnits;
+import io.omnipaxos.internal.concurrent.WorkUnits.Kind;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the {@link WorkUnits} of a suspending or reactive task to the threads on which it runs. */
+/**
+ * Passes the {@link WorkUnits} of a suspending or reactive task to the threads on which it runs. During a handover, a worker that begins
+ * another unit waits for the task's cancellation. An exception would cancel the other workers in the middle of their units.
+ */
 public final class AsyncUnits {
 
-    private static final WorkContext.Key<WorkUnits> CURRENT = new WorkContext.Key<>();
+    private static final WorkContext.Key<AsyncUnits> CURRENT = new WorkContext.Key<>();
 
-    private AsyncUnits() {}
+    private final WorkUnits units;
+    private final CompletableFuture<?> cancelled;
+
+    /** A task waits for its cancelled coroutines, and those may have declared their steps as {@code NonCancellable}. */
+    private final boolean coroutine;
+
+    private final boolean inCall;
+
+    /** Ends a worker whose task was cancelled while it waited. */
+    static final class TaskCancelledException extends CancellationException {
+
+        private static final long serialVersionUID = 1L;
+
+        TaskCancelledException() {
+            super("The leader task was cancelled before this unit of work began");
+        }
+    }
+
+    private AsyncUnits(WorkUnits units, CompletableFuture<?> cancelled, boolean coroutine, boolean inCall) {
+        this.units = units;
+        this.cancelled = cancelled;
+        this.coroutine = coroutine;
+        this.inCall = inCall;
+    }
 
     /** See {@link WorkUnits#delegate}. */
-    static Admission.Scope delegate(Runnable cancellation) {
-        WorkUnits units = WorkUnits.delegate(cancellation);
-        return units == null ? () -> {} : CURRENT.bind(units);
+    static Admission.Scope delegate(Runnable cancellation, CompletableFuture<?> cancelled, boolean coroutine) {
+        WorkUnits units = WorkUnits.current();
+        if (units == null) {
+            return () -> {};
+        }
+        units.delegate(cancellation);
+        return CURRENT.bind(new AsyncUnits(units, cancelled, coroutine, false));
     }
 
-    public static boolean isInTask() {
-        return CURRENT.get() != null;
+    /** Returns the units of the task for which the calling thread works, whether or not that is a blocking one. */
+    public static @Nullable WorkUnits ofAnyTask() {
+        AsyncUnits task = CURRENT.get();
+        return task == null ? WorkUnits.current() : task.units;
     }
 
-    /** Begins a unit and returns its end, which any thread may run. Returns null outside such a task. */
-    public static @Nullable Runnable begin() {
-        WorkUnits units = CURRENT.get();
-        return units == null ? null : units.beginDelegated();
+    /** Returns null outside a suspending or reactive task. */
+    public static @Nullable AsyncUnits current() {
+        return CURRENT.get();
+    }
+
+    /** Makes the units that begin in the scope, or on a thread that inherits it, parts of a leader-only call. */
+    public Admission.Scope enterCall() {
+        return CURRENT.bind(new AsyncUnits(units, cancelled, coroutine, true));
+    }
+
+    /** Begins a blocking unit and returns its end, which any thread may run. */
+    public Runnable begin(Kind kind) {
+        return begin(kind, units.mayBeInTransaction());
+    }
+
+    /** As {@link #begin(Kind)}, if the caller knows whether it is within another transaction. */
+    public Runnable begin(Kind kind, boolean inTransaction) {
+        if (inCall && kind == Kind.REACTIVE_TRANSACTION) {
+            // The call protects it. As a unit, it would make the calls of all other workers count as nested.
+            return () -> {};
+        }
+        Runnable end = units.beginDelegated(kind, inCall || inTransaction, !EventLoops.isCurrent());
+        if (end != null) {
+            return end;
+        }
+        cancelled.join();
+        if (!coroutine || Thread.currentThread().isInterrupted()) {
+            throw new TaskCancelledException();
+        }
+        return () -> {};
+    }
+
+    /** Begins a reactive or suspending call without blocking. Returns null if that must wait for {@link #cancelled}. */
+    public @Nullable Runnable tryBeginCall() {
+        return units.beginDelegated(Kind.CALL, inCall || units.mayBeInTransaction(), true);
+    }
+
+    /** Completes once the task has been cancelled or has ended. */
+    public CompletableFuture<?> cancelled() {
+        return cancelled;
     }
 }

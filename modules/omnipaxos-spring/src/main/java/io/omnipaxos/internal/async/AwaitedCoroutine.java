@@ -36,8 +36,10 @@ public final class AwaitedCoroutine {
         boolean returned = false;
         RunningCoroutines running = new RunningCoroutines(dispatcher);
         try {
-            AwaitedPublisher.await(work ->
-                    start.apply(dispatcher.plus(new WorkContextElement(work)).plus(running)));
+            AwaitedPublisher.await(
+                    true,
+                    work -> start.apply(
+                            dispatcher.plus(new WorkContextElement(work)).plus(running)));
             returned = true;
         } finally {
             // A callback that has given up on a call and returned is over, whereas a task would start again next to

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -17,13 +18,22 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
 
 /** Makes a publisher behave like a blocking call: it has the thread's tokens, and an interrupt cancels it. Loaded only with Reactor. */
 public final class AwaitedPublisher {
 
     /** Bounds the wait for a cancellation, whose own handlers may begin a unit of work. */
     private static final long CANCELLATION_MILLIS = 100;
+
+    /** Reactor would log an error for each worker that a handover has stopped. */
+    private static final Consumer<Throwable> DROPPED_ERRORS = failure -> {
+        if (!(failure instanceof AsyncUnits.TaskCancelledException)) {
+            Operators.onErrorDropped(failure, Context.empty());
+        }
+    };
 
     private AwaitedPublisher() {}
 
@@ -52,7 +62,7 @@ public final class AwaitedPublisher {
         String name = Thread.currentThread().getName() + "-source";
         ExecutorService source = Executors.newSingleThreadExecutor(work -> new Thread(work, name));
         try {
-            await(work -> Flux.from(publisher).subscribeOn(Schedulers.fromExecutorService(source)));
+            await(false, work -> Flux.from(publisher).subscribeOn(Schedulers.fromExecutorService(source)));
         } finally {
             CompletableFuture.runAsync(source::shutdown, source).join();
         }
@@ -60,7 +70,7 @@ public final class AwaitedPublisher {
 
     /** @throws InterruptedException once the publisher has been cancelled */
     @SuppressWarnings("try")
-    static void await(Function<WorkContext, Publisher<?>> source) throws Throwable {
+    static void await(boolean coroutine, Function<WorkContext, Publisher<?>> source) throws Throwable {
         CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
         Disposable.Swap subscription = Disposables.swap();
         AtomicBoolean cancelling = new AtomicBoolean();
@@ -76,10 +86,11 @@ public final class AwaitedPublisher {
             }
         };
         Throwable failure;
-        try (Admission.Scope scope = AsyncUnits.delegate(cancellation)) {
+        try (Admission.Scope scope = AsyncUnits.delegate(cancellation, outcome, coroutine)) {
             WorkContext work = WorkContext.current();
             subscription.update(Flux.from(source.apply(work))
-                    .contextWrite(context -> context.put(WorkContextAccessor.KEY, work))
+                    .contextWrite(context -> context.put(WorkContextAccessor.KEY, work)
+                            .put("reactor.onErrorDropped.local", DROPPED_ERRORS))
                     .subscribe(value -> {}, outcome::complete, () -> outcome.complete(null)));
             failure = outcome.get();
         } finally {

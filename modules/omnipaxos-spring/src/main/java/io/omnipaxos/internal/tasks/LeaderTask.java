@@ -15,10 +15,11 @@ import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.WhileLeader;
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +54,7 @@ public final class LeaderTask {
 
     // guarded by this
     private boolean stuck;
+    private boolean warnedOfInterruptedStep;
     private @Nullable Assignment assignment;
 
     /** The last assignment, unless {@link #stop()} has withdrawn it. */
@@ -72,10 +74,11 @@ public final class LeaderTask {
         private final Assignment of;
         private final Thread thread = threads.newThread(() -> run(this));
         private final StoppableCall call = new StoppableCall(thread, Duration.ZERO, CLEANUP);
-        private final WorkUnits units = new WorkUnits(call);
+        private final WorkUnits units = new WorkUnits(call, System::nanoTime);
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
         private final CompletableFuture<Void> endedOrStuck = new CompletableFuture<>();
         private volatile TokenRenewal drain = TokenRenewal.NONE;
+        private volatile Runnable closeAdmission = () -> {};
         private boolean stopped;
         private int lateTicks;
 
@@ -89,11 +92,11 @@ public final class LeaderTask {
         this.id = id;
         this.name = name;
         this.timer = timer;
-        ThreadFactory daemons = new DaemonThreadFactory("task-" + id);
+        AtomicInteger attempts = new AtomicInteger();
         // The timer's thread starts some attempts, and does not have the application's class loader.
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         this.threads = work -> {
-            Thread thread = daemons.newThread(work);
+            Thread thread = new TaskThread(work, "omnipaxos-task-" + id + "-" + attempts.incrementAndGet());
             thread.setContextClassLoader(loader);
             return thread;
         };
@@ -169,6 +172,7 @@ public final class LeaderTask {
         Leadership leadership = current.of.leadership();
         Throwable failure = null;
         try (Admission admission = QuietChecks.get(leadership::admit)) {
+            current.closeAdmission = admission::close;
             AdmittedWork work = AdmittedWork.of(admission);
             if (work != null) {
                 work.markContinuous();
@@ -216,8 +220,29 @@ public final class LeaderTask {
                             ? ""
                             : " with " + Escapes.printable(failure.toString()));
         }
+        if (failure != null && ended.units.wasInterruptedAfterUnit()) {
+            warnOfInterruptedStep(failure);
+        }
         ended.begun.complete(null);
         ended.endedOrStuck.complete(null);
+    }
+
+    private void warnOfInterruptedStep(Throwable failure) {
+        StackTraceElement[] stack =
+                NestedExceptionUtils.getMostSpecificCause(failure).getStackTrace();
+        // A sleep, or a wait for the next item of a queue, leaves nothing undone.
+        boolean idle = stack.length > 0
+                && (stack[0].getClassName().equals(Thread.class.getName())
+                        || (failure instanceof InterruptedException
+                                && stack[0].getClassName().startsWith(Lock.class.getPackageName())));
+        if (!idle && !warnedOfInterruptedStep) {
+            warnedOfInterruptedStep = true;
+            LOGGER.warn(
+                    "A handover interrupted leader task {} in the step after a unit of work. If that step completes the unit, as an"
+                            + " acknowledgement does, the successor repeats the work. Check Thread.currentThread().isInterrupted() before each"
+                            + " message, or put the unit and that step into one @LeaderOnly method",
+                    id);
+        }
     }
 
     private void restartLater(@Nullable Throwable failure) {
@@ -259,7 +284,15 @@ public final class LeaderTask {
     }
 
     private void watch(Attempt stopped, Duration delay) {
-        timer.accept(delay, () -> check(stopped, QuietChecks.isHandingOver(stopped.of.leadership())));
+        timer.accept(delay, () -> {
+            if (stopped.call.waitsForShutdown()) {
+                // The task exits the application in response to its interrupt, so the handover must not wait for it.
+                stopped.closeAdmission.run();
+                stopped.endedOrStuck.complete(null);
+            } else {
+                check(stopped, QuietChecks.isHandingOver(stopped.of.leadership()));
+            }
+        });
     }
 
     private synchronized void check(Attempt stopped, boolean awaited) {
@@ -267,9 +300,16 @@ public final class LeaderTask {
             return;
         }
         watch(stopped, StoppableCall.TICK);
-        stopped.units.tick(
+        boolean cutShort = stopped.units.tick(
                 awaited && stopped.drain instanceof WorkMonitor monitor ? monitor.handoverTimeout() : Duration.ZERO);
         if (awaited) {
+            if (cutShort) {
+                LOGGER.warn(
+                        "A handover interrupts leader task {} within a unit of work, which the successor may repeat. A transaction has three"
+                                + " seconds, and a @LeaderOnly call nearly omnipaxos.handover.drain-timeout. Put a long or parallel transaction"
+                                + " into a @LeaderOnly method, and keep the loop and the wait for new work outside both",
+                        id);
+            }
             return;
         }
         stopped.call.stop(() -> false, () -> reportStuck(stopped));

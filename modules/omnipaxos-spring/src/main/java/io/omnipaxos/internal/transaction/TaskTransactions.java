@@ -2,13 +2,17 @@ package io.omnipaxos.internal.transaction;
 
 import io.omnipaxos.internal.async.AsyncUnits;
 import io.omnipaxos.internal.concurrent.WorkUnits;
+import io.omnipaxos.internal.concurrent.WorkUnits.Kind;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.reactive.GenericReactiveTransaction;
 
 /** Makes each transaction of a leader task one of its {@link WorkUnits}. */
 public final class TaskTransactions implements TransactionExecutionListener, OwnCallback {
@@ -16,13 +20,16 @@ public final class TaskTransactions implements TransactionExecutionListener, Own
     /** The ends of the open units of suspending and reactive tasks. A transaction that is cancelled as it begins reports no end. */
     private final Map<TransactionExecution, Runnable> delegated = Collections.synchronizedMap(new WeakHashMap<>());
 
+    private final ConfigurableTransactionManager manager;
     private volatile boolean hasDelegated;
 
-    private TaskTransactions() {}
+    private TaskTransactions(ConfigurableTransactionManager manager) {
+        this.manager = manager;
+    }
 
     /** Does nothing unless the bean is a transaction manager. */
     public static void addTo(Object bean) {
-        Listeners.ensure(bean, TaskTransactions.class, manager -> new TaskTransactions());
+        Listeners.ensure(bean, TaskTransactions.class, TaskTransactions::new);
     }
 
     @Override
@@ -30,13 +37,29 @@ public final class TaskTransactions implements TransactionExecutionListener, Own
         if (!transaction.isNewTransaction()) {
             return;
         }
-        Runnable end = AsyncUnits.begin();
-        if (end != null) {
+        AsyncUnits task = AsyncUnits.current();
+        if (task != null) {
             hasDelegated = true;
-            delegated.put(transaction, end);
+            delegated.put(transaction, begin(task, transaction));
         } else if (transaction instanceof TransactionStatus) {
             // A reactive transaction ends on another thread, so it is no unit of a blocking task.
-            WorkUnits.begin(transaction, transaction::isCompleted);
+            WorkUnits.begin(transaction, Kind.TRANSACTION, transaction::isCompleted);
+        }
+    }
+
+    private Runnable begin(AsyncUnits task, TransactionExecution transaction) {
+        try {
+            return transaction instanceof GenericReactiveTransaction reactive
+                    ? task.begin(
+                            Kind.REACTIVE_TRANSACTION,
+                            reactive.getSuspendedResources() != null || CurrentTransaction.isActive())
+                    : task.begin(Kind.TRANSACTION);
+        } catch (CancellationException cancelled) {
+            // Spring does not report this failure to the listeners that have already seen the transaction.
+            manager.getTransactionExecutionListeners().stream()
+                    .takeWhile(listener -> !equals(listener))
+                    .forEach(listener -> listener.afterBegin(transaction, cancelled));
+            throw cancelled;
         }
     }
 

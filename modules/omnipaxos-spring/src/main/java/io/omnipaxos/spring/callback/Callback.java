@@ -3,7 +3,9 @@ package io.omnipaxos.spring.callback;
 import io.omnipaxos.internal.async.AwaitedCoroutine;
 import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.preparation.LibraryCallbacks;
 import io.omnipaxos.internal.reflection.Proxies;
+import io.omnipaxos.spring.OnLeaderRevoked;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -23,7 +25,14 @@ import org.springframework.util.ReflectionUtils;
  * @param receiver the bean, or what is behind its proxy where the proxy does not have the method
  * @param name the unresolved {@code name} attribute
  */
-record Callback(CallbackKind kind, String beanName, Object receiver, Method method, int order, String name) {
+record Callback(
+        CallbackKind kind,
+        String beanName,
+        Object receiver,
+        Method method,
+        int order,
+        String name,
+        boolean usedByWork) {
 
     static Callback of(CallbackKind kind, String beanName, Object bean, Method method) {
         int order = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
@@ -36,9 +45,14 @@ record Callback(CallbackKind kind, String beanName, Object receiver, Method meth
         boolean isOverridable = !Modifier.isPrivate(modifiers)
                 && !Modifier.isFinal(modifiers)
                 && (!isPackagePrivate || isInPackageOf(method, bean));
+        String name = bean instanceof LibraryCallbacks own ? own.leadershipName() : kind.nameOn(method);
+        boolean usedByWork = kind == CallbackKind.REVOKED
+                && MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
+                        .get(OnLeaderRevoked.class)
+                        .getBoolean("usedByWork");
         return isOverridable && exposed.getDeclaringClass().isInstance(bean)
-                ? new Callback(kind, beanName, bean, accessible(exposed), order, kind.nameOn(method))
-                : new Callback(kind, beanName, Proxies.targetOf(bean), accessible(method), order, kind.nameOn(method));
+                ? new Callback(kind, beanName, bean, accessible(exposed), order, name, usedByWork)
+                : new Callback(kind, beanName, Proxies.targetOf(bean), accessible(method), order, name, usedByWork);
     }
 
     /** A proxy is in the package of the class that it extends. */

@@ -2,8 +2,10 @@ package io.omnipaxos.spring.callback;
 
 import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.guard.CallFencing;
+import io.omnipaxos.internal.preparation.UndeclaredResources;
 import io.omnipaxos.internal.tasks.LeaderTask;
 import io.omnipaxos.internal.tasks.LeaderTasks;
+import io.omnipaxos.internal.tasks.TaskThread;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Tenure;
@@ -36,7 +38,7 @@ final class CallbackTasks {
         }
     }
 
-    synchronized void start(Callback method, Leadership leadership, Tenure tenure) {
+    synchronized void start(Callback method, Leadership leadership, Tenure tenure, UndeclaredResources resources) {
         long token = tenure.fencingToken();
         for (Declared each : of(method)) {
             each.task()
@@ -52,9 +54,20 @@ final class CallbackTasks {
                                             leadership,
                                             token,
                                             () -> {
-                                                method.invoke(List.of(leadership, tenure));
+                                                run(method, leadership, tenure, resources);
                                                 return null;
                                             }));
+        }
+    }
+
+    private static void run(Callback method, Leadership leadership, Tenure tenure, UndeclaredResources resources)
+            throws Throwable {
+        TaskThread.setTaskClass(method.method().getDeclaringClass());
+        try {
+            method.invoke(List.of(leadership, tenure));
+        } catch (Throwable failure) {
+            resources.workFailed(method.toString(), leadership, tenure.fencingToken(), failure);
+            throw failure;
         }
     }
 
@@ -67,9 +80,14 @@ final class CallbackTasks {
         ofBean(bean).forEach(each -> each.task().settled().join());
     }
 
-    /** Waits for the open units of a bean's stopped tasks, whose position its revoked callback may save. */
-    void awaitUnits(Object bean) {
-        ofBean(bean).forEach(each -> each.task().unitEnded().join());
+    /** Makes the next callback wait for the open units of a bean's stopped tasks, whose position it may save. */
+    void continueAfterUnits(Object bean) {
+        ofBean(bean).forEach(each -> CallbackQueue.continueAfter(each.task().unitEnded()));
+    }
+
+    /** Returns whether a stopped task of a bean is still finishing its unit. */
+    boolean isFinishingUnit(Object bean) {
+        return ofBean(bean).stream().anyMatch(each -> !each.task().unitEnded().isDone());
     }
 
     /** Ends the tasks of a bean before it is destroyed. */

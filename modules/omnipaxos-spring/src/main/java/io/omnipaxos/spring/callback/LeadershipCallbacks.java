@@ -1,7 +1,9 @@
 package io.omnipaxos.spring.callback;
 
 import io.omnipaxos.internal.node.OverdueCallbacks;
+import io.omnipaxos.internal.preparation.LibraryCallbacks;
 import io.omnipaxos.internal.preparation.Preparations;
+import io.omnipaxos.internal.preparation.PreparedBeans;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.CallbackStep;
 import io.omnipaxos.leadership.LeaderChange;
@@ -255,6 +257,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
                     : new NamedLeaderRevokedEvent(name, over, reason);
             tasks.stop();
             scope.revoke(over);
+            preparedBeans().runWaitingCallsFirst();
             dispatch(CallbackKind.REVOKED, over, event, () -> tenure = null);
         }
 
@@ -338,9 +341,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
                     || late.stream().anyMatch(waiting -> waiting.get(0).isOf(bean))) {
                 return;
             }
-            if (ofBean.stream().anyMatch(callback -> callback.kind() == CallbackKind.ELECTED)) {
-                preparations().add(name, bean, () -> suspended.get() || onTheirWay.get() > 0);
-            }
+            declare(ofBean);
             if (!hasDispatched) {
                 callbacks.addAll(ofBean);
                 return;
@@ -350,13 +351,34 @@ public final class LeadershipCallbacks implements LeadershipListener {
         runLate(() -> catchUp(ofBean));
     }
 
+    /** Declares what work waits for, and what it may use without waiting. */
+    private void declare(List<Callback> ofBean) {
+        Object bean = ofBean.get(0).target();
+        boolean ofLibrary = bean instanceof LibraryCallbacks;
+        List<String> elected = ofBean.stream()
+                .filter(callback -> callback.kind() == CallbackKind.ELECTED)
+                .map(Callback::toString)
+                .toList();
+        if (!elected.isEmpty()) {
+            preparedBeans()
+                    .add(new PreparedBeans.Bean(
+                            bean,
+                            ofLibrary ? "the start of " + bean : String.join(" and ", elected),
+                            ofBean.stream().anyMatch(Callback::usedByWork),
+                            () -> suspended.get() || onTheirWay.get() > 0));
+        }
+        ofBean.stream()
+                .filter(callback -> callback.kind() == CallbackKind.REVOKED && !callback.usedByWork() && !ofLibrary)
+                .forEach(callback -> preparedBeans().undeclaredResources().add(callback.toString(), token -> true));
+    }
+
     /** Takes the callbacks of a bean back: it is destroyed. Waits for its tasks, but never for a callback. */
     void unregister(Object bean) {
         synchronized (monitor) {
             callbacks.removeIf(callback -> callback.isOf(bean));
             late.removeIf(ofBean -> ofBean.get(0).isOf(bean));
         }
-        preparations().remove(name, bean);
+        preparedBeans().remove(bean);
         tasks.release(bean);
         named.values().forEach(each -> each.unregister(bean));
     }
@@ -407,7 +429,12 @@ public final class LeadershipCallbacks implements LeadershipListener {
     private void dispatch(CallbackKind kind, Object fact, Object event, Runnable remember) {
         turn.lock();
         try {
-            remembering(remember, kind).forEach(callback -> schedule(callback, fact));
+            List<Callback> due = remembering(remember, kind);
+            if (kind == CallbackKind.REVOKED) {
+                scheduleRevoked(due, fact);
+            } else {
+                due.forEach(callback -> schedule(callback, fact));
+            }
             String listener = "A listener of " + event.getClass().getSimpleName();
             // Each term is a receiver of its own, so that one stuck listener does not keep later events from all
             // others.
@@ -428,19 +455,43 @@ public final class LeadershipCallbacks implements LeadershipListener {
         }
     }
 
+    /** A callback that waits for a task of its bean delays only those that are declared with a higher order. */
+    private void scheduleRevoked(List<Callback> due, Object fact) {
+        List<Callback> delayed = due.stream()
+                .filter(callback -> tasks.isFinishingUnit(callback.receiver()))
+                .toList();
+        due.stream()
+                .filter(callback -> !callback.usedByWork())
+                .sorted(Comparator.comparingInt(Callback::order).thenComparing(delayed::contains))
+                .forEach(callback -> {
+                    tasks.continueAfterUnits(callback.receiver());
+                    schedule(callback, fact);
+                });
+        due.stream()
+                .filter(Callback::usedByWork)
+                .forEach(callback -> CallbackQueue.continueAfterDrain(step(callback, fact)));
+    }
+
     private void schedule(Callback callback, Object fact) {
-        CallbackQueue.continueWith(new CallbackStep(
-                callback.kind().step(), callback.target(), callback.toString(), inScope(fact, () -> {
-                    if (callback.kind() == CallbackKind.TASK) {
-                        tasks.start(callback, leadership.get(), (Tenure) fact);
-                    } else if (isRegistered(callback) && !isSuperseded(callback, fact)) {
-                        if (callback.kind() == CallbackKind.ELECTED) {
-                            elect(callback, (Tenure) fact);
-                        } else {
-                            call(callback, fact);
-                        }
-                    }
-                })));
+        CallbackQueue.continueWith(step(callback, fact));
+    }
+
+    private CallbackStep step(Callback callback, Object fact) {
+        return new CallbackStep(callback.kind().step(), callback.target(), callback.toString(), inScope(fact, () -> {
+            if (callback.kind() == CallbackKind.TASK) {
+                tasks.start(
+                        callback,
+                        leadership.get(),
+                        (Tenure) fact,
+                        preparedBeans().undeclaredResources());
+            } else if (isRegistered(callback) && !isSuperseded(callback, fact)) {
+                if (callback.kind() == CallbackKind.ELECTED) {
+                    elect(callback, (Tenure) fact);
+                } else {
+                    call(callback, fact);
+                }
+            }
+        }));
     }
 
     /** The second revocation after an abandoned callback can come from a node that has since been replaced. */
@@ -477,15 +528,16 @@ public final class LeadershipCallbacks implements LeadershipListener {
         }
     }
 
-    /** A task follows the last elected callback of its own bean, or else comes first. */
-    private static List<Callback> inOrder(Stream<Callback> callbacks) {
+    /** A task follows the last elected callback of its own bean and of those that all work uses, or else comes first. */
+    private List<Callback> inOrder(Stream<Callback> callbacks) {
         List<Callback> all =
                 callbacks.sorted(Comparator.comparingInt(Callback::order)).toList();
         List<Callback> ordered = new ArrayList<>(all);
         ordered.removeIf(callback -> callback.kind() == CallbackKind.TASK);
         all.stream().filter(callback -> callback.kind() == CallbackKind.TASK).forEach(task -> {
             int position = ordered.size();
-            while (position > 0 && !ordered.get(position - 1).isOf(task.receiver())) {
+            while (position > 0
+                    && !preparedBeans().isNeededBy(ordered.get(position - 1).receiver(), task.receiver())) {
                 position--;
             }
             ordered.add(position, task);
@@ -502,18 +554,17 @@ public final class LeadershipCallbacks implements LeadershipListener {
                     .filter(other -> other.kind() == CallbackKind.ELECTED && other.isOf(callback.receiver())));
         }
         if (!ofBean.isEmpty() && ofBean.get(ofBean.size() - 1).method().equals(callback.method())) {
-            preparations().prepared(name, callback.receiver(), begun.fencingToken());
+            // After the steps that the callback has added, which start lifecycle beans.
+            CallbackQueue.continueWith(
+                    CallbackStep.internal(() -> preparedBeans().prepared(callback.receiver(), begun.fencingToken())));
         }
     }
 
-    private Preparations preparations() {
-        return Objects.requireNonNull(preparations.get());
+    private PreparedBeans preparedBeans() {
+        return Objects.requireNonNull(preparations.get()).get(name);
     }
 
     private void call(Callback callback, Object fact) {
-        if (callback.kind() == CallbackKind.REVOKED) {
-            tasks.awaitUnits(callback.receiver());
-        }
         if (fact instanceof Tenure notified) {
             electedBeans.called(callback, notified);
         }

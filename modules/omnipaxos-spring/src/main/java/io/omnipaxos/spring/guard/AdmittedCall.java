@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.AsyncUnits;
+import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.leadership.Admission;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +21,13 @@ final class AdmittedCall implements GuardedCall {
     private final Admission admission;
     private final CallObserver observer;
     private final AtomicBoolean ended = new AtomicBoolean();
-    private final @Nullable Runnable endOfUnit = AsyncUnits.begin();
+    private final @Nullable AsyncUnits task = AsyncUnits.current();
+    private final ObjLongConsumer<Throwable> failures;
+    private volatile @Nullable Runnable endOfUnit;
 
-    private AdmittedCall(Admission admission, CallObserver observer) {
+    private AdmittedCall(Admission admission, CallObserver observer, ObjLongConsumer<Throwable> failures) {
         this.admission = admission;
+        this.failures = failures;
         this.observer = observer;
     }
 
@@ -30,12 +35,14 @@ final class AdmittedCall implements GuardedCall {
      * Returns null if the call is skipped. The observer learns of that, and of a rejection.
      *
      * @param admissions returns null to skip the call, and throws to reject it
+     * @param failures receives the work's failure and token while it is still admitted
      */
-    static @Nullable AdmittedCall of(CallObserver observer, Supplier<@Nullable Admission> admissions) {
+    static @Nullable AdmittedCall of(
+            CallObserver observer, Supplier<@Nullable Admission> admissions, ObjLongConsumer<Throwable> failures) {
         Admission admission = null;
         try {
             admission = admissions.get();
-            return admission == null ? null : new AdmittedCall(admission, observer);
+            return admission == null ? null : new AdmittedCall(admission, observer, failures);
         } finally {
             if (admission == null) {
                 observer.refused();
@@ -49,6 +56,7 @@ final class AdmittedCall implements GuardedCall {
     Object proceed(Continuation work) throws Throwable {
         Object result;
         try (Admission.Scope scope = bind()) {
+            endOfUnit = task == null ? null : task.begin(WorkUnits.Kind.CALL);
             result = work.proceed();
         } catch (Throwable failure) {
             close(failure);
@@ -63,13 +71,42 @@ final class AdmittedCall implements GuardedCall {
         return result;
     }
 
+    /**
+     * Begins a reactive or suspending call. The result completes when it may run, and ends the call if it fails or is cancelled.
+     *
+     * @param prepared completes when the elected callbacks no longer delay the call
+     */
+    CompletableFuture<@Nullable GuardedCall> enterAfter(CompletableFuture<?> prepared) {
+        endOfUnit = task == null ? null : task.tryBeginCall();
+        CompletableFuture<?> ready =
+                task == null || endOfUnit != null ? prepared : CompletableFuture.allOf(prepared, task.cancelled());
+        CompletableFuture<@Nullable GuardedCall> entry = new CompletableFuture<>();
+        CompletableFuture<?> unused = entry.whenComplete((admitted, failure) -> {
+            if (failure != null) {
+                prepared.cancel(false);
+                close(failure);
+            }
+        });
+        unused = ready.handle(
+                (result, failure) -> failure == null ? entry.complete(this) : entry.completeExceptionally(failure));
+        return entry;
+    }
+
     Admission admission() {
         return admission;
     }
 
     @Override
     public Admission.Scope bind() {
-        return admission.bind();
+        Admission.Scope admitted = admission.bind();
+        if (task == null) {
+            return admitted;
+        }
+        Admission.Scope inCall = task.enterCall();
+        return () -> {
+            inCall.close();
+            admitted.close();
+        };
     }
 
     @Override
@@ -115,7 +152,11 @@ final class AdmittedCall implements GuardedCall {
     /** Only the first call has an effect. */
     private void close(@Nullable Throwable failure) {
         if (ended.compareAndSet(false, true)) {
-            admission.close();
+            try (admission) {
+                if (failure != null) {
+                    failures.accept(failure, admission.fencingToken());
+                }
+            }
             observer.completed(failure);
             if (endOfUnit != null) {
                 endOfUnit.run();

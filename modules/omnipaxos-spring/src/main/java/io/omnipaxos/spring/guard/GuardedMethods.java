@@ -104,7 +104,7 @@ final class GuardedMethods {
                         candidate.isBegunByNode(),
                         candidate.isScheduled(),
                         candidate.isRunner(),
-                        candidate.isMvcHandler(),
+                        candidate.isMvcHandler() || candidate.isMessageListener() || candidate.isQuartzJob(),
                         otherwise.get() == Otherwise.AUTO && candidate.isOnlyScheduled(),
                         candidate.execution()));
     }

@@ -9,6 +9,7 @@ import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
 import io.omnipaxos.internal.preparation.Preparations;
+import io.omnipaxos.internal.preparation.PreparedBeans;
 import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.internal.timers.Timers;
@@ -104,7 +105,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             if (!retry && observer instanceof JobRun run) {
                 MethodEntry.reportTo(run.progress(), Guard.LEADER_ONLY, invocation);
             }
-            return AdmittedCall.of(observer, () -> admitOrRefuse(call, observer));
+            return AdmittedCall.of(
+                    observer, () -> admitOrRefuse(call, observer), (failure, token) -> failed(call, token, failure));
         };
         if (method.execution() != Execution.IMMEDIATE) {
             if (method.scheduled()) {
@@ -121,16 +123,46 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     private CompletableFuture<@Nullable GuardedCall> whenPrepared(Call call, @Nullable AdmittedCall admitted) {
-        PreparationWait wait = admitted == null ? null : preparationWait(call, admitted.admission());
-        return admitted == null || wait == null
-                ? CompletableFuture.<@Nullable GuardedCall>completedFuture(admitted)
-                : wait.admitLater(admitted);
+        if (admitted == null) {
+            return CompletableFuture.<@Nullable GuardedCall>completedFuture(null);
+        }
+        PreparationWait wait = preparationWait(call, admitted.admission());
+        return admitted.enterAfter(wait == null ? CompletableFuture.completedFuture(true) : wait.awaitAsync());
     }
 
+    /** Returns null if the call need not wait. */
     private @Nullable PreparationWait preparationWait(Call call, Admission admission) {
-        Preparations.Bean bean =
-                preparations.get().find(call.name(), call.invocation().getThis());
-        return bean == null ? null : PreparationWait.of(bean, leaderships.get(call.name()), admission, call.method());
+        MethodInvocation invocation = call.invocation();
+        PreparedBeans beans = preparations.get().get(call.name());
+        long token = admission.fencingToken();
+        AdmittedWork work =
+                beans.findUnprepared(invocation.getThis(), token, false) == null || Preparations.isCallbackThread()
+                        ? null
+                        : AdmittedWork.of(admission);
+        if (work == null) {
+            return null;
+        }
+        LeaderOnlyMethod method = call.method();
+        boolean entryPoint =
+                method.handler() || method.runner() || (method.scheduled() && TimerCalls.includes(invocation));
+        return new PreparationWait(
+                preparations.get(),
+                beans,
+                new PreparationWait.Call(
+                        describe(invocation),
+                        invocation.getThis(),
+                        entryPoint,
+                        leaderships.get(call.name()),
+                        work.renewal(),
+                        token));
+    }
+
+    private void failed(Call call, long token, Throwable failure) {
+        preparations
+                .get()
+                .get(call.name())
+                .undeclaredResources()
+                .workFailed(describe(call.invocation()), leaderships.get(call.name()), token, failure);
     }
 
     /** A proxy refuses null for a primitive result, although a timer ignores it. */
@@ -167,16 +199,17 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         PreparationWait wait =
                 stale || call.method().execution() != Execution.IMMEDIATE ? null : preparationWait(call, admission);
         if (wait != null) {
-            String obstacle;
+            boolean mayRun;
             try {
-                obstacle = wait.await();
+                mayRun = wait.await();
             } catch (NotLeaderException refused) {
                 admission.close();
                 return refuse(call, refused, false);
             }
-            if (obstacle != null) {
+            if (!mayRun) {
                 admission.close();
-                throw abortedWait(invocation, obstacle);
+                throw abortedWait(
+                        invocation, "its thread was interrupted while it waited for the @OnLeaderElected methods");
             }
         }
         if (stale || !observer.admit()) {

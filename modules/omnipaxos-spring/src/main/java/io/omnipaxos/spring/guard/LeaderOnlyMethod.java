@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param begunByNode whether the node itself begins calls of it, so that nobody asks again when there is a leader
  * @param scheduled whether it does so at certain times
  * @param runner whether it does so once, when the application has started
- * @param handler whether it handles requests
+ * @param handler whether it handles requests or messages, or is a Quartz job
  * @param skippedForTimers whether a skip was only derived from its timers, so that no other caller expects it
  */
 record LeaderOnlyMethod(

@@ -1,77 +1,82 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.AsyncUnits;
-import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.async.EventLoops;
+import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.concurrent.RequestThreads;
-import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.preparation.Preparations;
+import io.omnipaxos.internal.preparation.PreparedBeans;
 import io.omnipaxos.internal.tenure.QuietChecks;
-import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.CallbackProgress;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
-import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.spring.LeaderOnly;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.context.request.RequestContextHolder;
-import reactor.core.scheduler.Schedulers;
 
 /**
- * An admitted call that waits for the elected callbacks of its bean. A callback may itself wait for a call on another thread, which
- * cannot always be recognized. So while the callback is blocked, only requests, jobs and tasks keep waiting.
- *
- * @param running whether the call is part of work that began earlier
- * @param independent whether the call is known not to come from a callback
+ * An admitted call that waits for elected callbacks, and then runs. A job, a task, a runner, a request or a message waits until a callback
+ * is overdue. Any other caller, and one with an open transaction, may hold what the callbacks need, so it waits only until they have run
+ * for a second. Used by one thread at a time.
  */
-record PreparationWait(
-        Preparations.Bean bean,
-        Leadership leadership,
-        TokenRenewal callbacks,
-        long token,
-        boolean running,
-        boolean independent) {
+final class PreparationWait {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderOnly.class);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final Executor NEXT_POLL = CompletableFuture.delayedExecutor(POLL_NANOS, TimeUnit.NANOSECONDS);
+    private static final long SHORT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** A leader that is cut off may never learn that its leadership has ended. */
+    private static final long MAX_SUSPENDED_POLLS = TimeUnit.SECONDS.toNanos(10) / POLL_NANOS;
 
     private static final boolean WEB_PRESENT = ClassUtils.isPresent(
             "org.springframework.web.context.request.RequestContextHolder", PreparationWait.class.getClassLoader());
 
-    private static final boolean REACTOR_PRESENT =
-            ClassUtils.isPresent("reactor.core.scheduler.Schedulers", PreparationWait.class.getClassLoader());
+    private final Preparations preparations;
+    private final PreparedBeans beans;
+    private final Call call;
+    private final long beganNanos = System.nanoTime();
 
-    /** Returns null if the calling thread's call need not wait. */
-    static @Nullable PreparationWait of(
-            Preparations.Bean bean, Leadership leadership, Admission admission, LeaderOnlyMethod method) {
-        long token = admission.fencingToken();
-        if (bean.isPrepared(token, false) || Preparations.isCallbackThread()) {
-            return null;
-        }
-        boolean eventLoop = isEventLoop();
-        boolean blocking = method.execution() == Execution.IMMEDIATE;
-        if (eventLoop && blocking && !method.handler()) {
-            // It can neither wait nor be rejected, because it may be a step of the callback's own publisher.
-            return null;
-        }
-        AdmittedWork work = AdmittedWork.of(admission);
-        boolean running = leadership.findFencingToken().equals(OptionalLong.of(token));
-        boolean independent = isRequestThread()
-                || (method.handler() && (eventLoop || !blocking))
-                || CallObserver.CURRENT.get() != null
-                || WorkUnits.isInTask()
-                || AsyncUnits.isInTask();
-        return work == null ? null : new PreparationWait(bean, leadership, work.renewal(), token, running, independent);
-    }
+    /** Whether the call is part of work that began earlier. */
+    private final boolean running;
 
-    private static boolean isEventLoop() {
-        return REACTOR_PRESENT && Schedulers.isInNonBlockingThread();
+    private final boolean waitsUntilOverdue;
+    private long suspendedPolls;
+
+    /** @param entryPoint whether Spring calls the method for a request, a message, a timer or as a runner */
+    record Call(
+            String method,
+            @Nullable Object bean,
+            boolean entryPoint,
+            Leadership leadership,
+            TokenRenewal callbacks,
+            long token) {}
+
+    /** Must be created on the caller's thread. */
+    PreparationWait(Preparations preparations, PreparedBeans beans, Call call) {
+        this.preparations = preparations;
+        this.beans = beans;
+        this.call = call;
+        this.running = call.leadership().findFencingToken().equals(OptionalLong.of(call.token()));
+        this.waitsUntilOverdue = !CurrentTransaction.isActive()
+                && (call.entryPoint()
+                        || isRequestThread()
+                        || preparations.isRunnerThread()
+                        || CallObserver.CURRENT.get() != null
+                        || AsyncUnits.ofAnyTask() != null);
     }
 
     private static boolean isRequestThread() {
@@ -79,72 +84,104 @@ record PreparationWait(
     }
 
     /**
-     * Returns null once the call may run, or else why it cannot wait any longer.
+     * Returns true once the call may run, or false if the thread is interrupted.
      *
-     * @throws NotLeaderException if the leadership has ended
+     * @throws NotLeaderException if the lease is lost, or too many requests are waiting
      */
-    @Nullable
-    String await() {
-        while (!isOver()) {
-            String obstacle = obstacle();
-            if (obstacle != null) {
-                return "the @OnLeaderElected methods of its bean have not returned, and " + obstacle;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        return null;
-    }
-
-    private @Nullable String obstacle() {
-        RequestThreads.Request request = RequestThreads.current();
-        if (request != null && request.isOnReservedThread()) {
-            return "the peers need the remaining threads of the web server";
-        }
-        if (isEventLoop()) {
-            return "an event loop must not wait";
-        }
-        // Enough waiting requests would otherwise take all connections of a pool.
-        if (isRequestThread()
-                && CurrentTransaction.hasResources()
-                && bean.progress(callbacks, token) == CallbackProgress.BLOCKED) {
-            return "they may be waiting for the connection of this request";
-        }
-        return Thread.currentThread().isInterrupted() ? "the thread was interrupted" : null;
-    }
-
-    /** As {@link #await}, without a thread. Completes with the call, and ends that if it fails or is cancelled. */
-    CompletableFuture<@Nullable GuardedCall> admitLater(GuardedCall call) {
-        CompletableFuture<@Nullable GuardedCall> entry = new CompletableFuture<>();
-        CompletableFuture<?> unused = entry.whenComplete((admitted, failure) -> {
-            if (failure != null) {
-                CompletableFuture<?> unusedEnd = call.end(failure);
-            }
-        });
-        poll(entry, call);
-        return entry;
-    }
-
-    private void poll(CompletableFuture<@Nullable GuardedCall> entry, GuardedCall call) {
+    boolean await() {
+        RequestThreads.Request sharedWithPeers = RequestThreads.current();
+        boolean request = isRequestThread();
+        boolean excess = (sharedWithPeers != null && sharedWithPeers.isOnReservedThread())
+                || (request && !preparations.beginRequestWait());
+        boolean eventLoop = EventLoops.isCurrent();
+        beans.beginWait();
         try {
-            if (isOver()) {
-                entry.complete(call);
-            } else if (!entry.isDone()) {
-                NEXT_POLL.execute(() -> poll(entry, call));
+            // A transaction may already have made changes, so its call is never turned away.
+            while (!isOver(!eventLoop && (!excess || waitsUntilOverdue))) {
+                if (excess) {
+                    warn(awaited(), "was treated as on a follower, because most web threads already wait for");
+                    throw new NotLeaderException("too many requests wait for the @OnLeaderElected methods", null);
+                }
+                if (Thread.currentThread().isInterrupted()) {
+                    return false;
+                }
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            return true;
+        } finally {
+            beans.endWait();
+            if (request && !excess) {
+                preparations.endRequestWait();
+            }
+        }
+    }
+
+    /** As {@link #await}, without a thread. Ends early if the result is cancelled. */
+    CompletableFuture<?> awaitAsync() {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        beans.beginWait();
+        CompletableFuture<?> unused = over.whenComplete((result, failure) -> beans.endWait());
+        poll(over);
+        return over;
+    }
+
+    private void poll(CompletableFuture<Boolean> over) {
+        try {
+            if (over.isDone() || isOver(true)) {
+                over.complete(true);
+            } else {
+                NEXT_POLL.execute(() -> poll(over));
             }
         } catch (RuntimeException refused) {
-            entry.completeExceptionally(refused);
+            over.completeExceptionally(refused);
         }
     }
 
-    private boolean isOver() {
-        if (bean.isPrepared(token, running)) {
+    private PreparedBeans.@Nullable Bean awaited() {
+        return beans.findUnprepared(call.bean(), call.token(), running);
+    }
+
+    private boolean isOver(boolean canWait) {
+        PreparedBeans.Bean awaited = awaited();
+        if (awaited == null) {
             return true;
         }
-        CallbackProgress progress = bean.progress(callbacks, token);
-        if (!running && !QuietChecks.get(() -> leadership.isLeader() && leadership.holdsLease(token))) {
+        CallbackProgress progress =
+                awaited.progress(call.callbacks(), call.token(), QuietChecks.isLeader(call.leadership()));
+        LeaseState lease = running ? LeaseState.HELD : call.leadership().leaseState(call.token());
+        if (lease == LeaseState.SUSPENDED
+                && canWait
+                && ++suspendedPolls < MAX_SUSPENDED_POLLS
+                && !ClusterWaits.mustAbort()) {
+            return false;
+        }
+        if (lease != LeaseState.HELD) {
             throw new NotLeaderException(
                     "the leadership ended before the @OnLeaderElected methods of its bean had returned", null);
         }
-        return progress != CallbackProgress.RUNNING && (progress != CallbackProgress.BLOCKED || !independent);
+        long waited = System.nanoTime() - beganNanos;
+        boolean waits = canWait
+                && switch (progress) {
+                    case IDLE, OVERDUE -> false;
+                    case RUNNING -> waitsUntilOverdue || waited < SHORT_WAIT_NANOS;
+                    case SLOW -> waitsUntilOverdue;
+                };
+        if (!waits && progress != CallbackProgress.IDLE) {
+            warn(awaited(), "runs before the end of");
+        } else if (waits && waited >= WARN_AFTER_NANOS) {
+            warn(awaited, "has waited three seconds for");
+        }
+        return !waits;
+    }
+
+    private void warn(PreparedBeans.@Nullable Bean awaited, String what) {
+        if (awaited != null && awaited.isFirstWarning(what)) {
+            LOGGER.warn(
+                    "{} {} {}. If the call does not need that callback, move the callback into another bean. If it does, make the"
+                            + " callback faster, or make the call outside any transaction, from a request, a listener, a job or a task",
+                    call.method(),
+                    what,
+                    awaited.callbacks());
+        }
     }
 }

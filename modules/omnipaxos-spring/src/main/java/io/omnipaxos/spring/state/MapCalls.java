@@ -132,7 +132,7 @@ final class MapCalls {
         if (ClusterWaits.isRefused()) {
             throw failed(map, Outcome.OVERLOADED, ClusterWaits.REASON, new ClusterWaits.RefusedException());
         }
-        WorkUnits.beginLogCall(call);
+        WorkUnits.begin(call, WorkUnits.Kind.LOG_CALL, () -> false);
         try {
             return ClusterWaits.get(call.get(), TimeUnit.NANOSECONDS.convert(timeout));
         } catch (ClusterWaits.RefusedException refused) {

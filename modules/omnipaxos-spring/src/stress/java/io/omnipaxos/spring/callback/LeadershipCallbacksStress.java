@@ -54,7 +54,7 @@ public final class LeadershipCallbacksStress {
 
         @Actor
         public void register() {
-            callbacks.register(List.of(new Callback(CallbackKind.ELECTED, "bean", this, ELECTED, 0, "")));
+            callbacks.register(List.of(new Callback(CallbackKind.ELECTED, "bean", this, ELECTED, 0, "", false)));
         }
 
         @Actor

@@ -1,0 +1,53 @@
+package io.omnipaxos.spring.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import io.omnipaxos.internal.preparation.Preparations;
+import io.omnipaxos.internal.preparation.PreparedBeans;
+import io.omnipaxos.internal.token.CallbackProgress;
+import io.omnipaxos.internal.token.WorkMonitor;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.LeaseState;
+import io.omnipaxos.leadership.NotLeaderException;
+import org.junit.jupiter.api.Test;
+
+/** The lease lapses while a runner waits for a slow callback. */
+class PreparationWaitTests {
+
+    private static final long TOKEN = 5;
+
+    private final Leadership leadership = mock();
+    private final Preparations preparations = new Preparations();
+    private final PreparedBeans beans = preparations.get("");
+
+    @Test
+    void theCallRunsAfterTheCallbackIfTheTokenResumes() {
+        when(leadership.leaseState(TOKEN))
+                .thenReturn(LeaseState.SUSPENDED, LeaseState.HELD)
+                .thenAnswer(poll -> {
+                    beans.prepared(this, TOKEN);
+                    return LeaseState.HELD;
+                });
+
+        assertThat(runner().await()).isTrue();
+        assertThat(beans.findUnprepared(this, TOKEN, false)).isNull();
+    }
+
+    @Test
+    void theCallDoesNotRunIfAnotherNodeHasTakenOver() {
+        when(leadership.leaseState(TOKEN)).thenReturn(LeaseState.SUSPENDED, LeaseState.ENDED);
+
+        assertThatThrownBy(runner()::await).isInstanceOf(NotLeaderException.class);
+    }
+
+    private PreparationWait runner() {
+        WorkMonitor callbacks = mock();
+        when(callbacks.callbackProgress(TOKEN)).thenReturn(CallbackProgress.SLOW);
+        beans.add(new PreparedBeans.Bean(this, "load()", false, () -> false));
+        return new PreparationWait(
+                preparations, beans, new PreparationWait.Call("run()", this, true, leadership, callbacks, TOKEN));
+    }
+}
