@@ -207,8 +207,9 @@ public final class Cluster implements BeforeAllCallback, AfterAllCallback {
     private Node handOver(Function<Node, Leadership> leadership) {
         Node former = holder(leadership);
         Node next = other(former);
-        // A node that has just started may not be a candidate yet.
+        // A node that has just started may not be a candidate yet, or in database mode not even a known member.
         await("a handover")
+                .ignoreExceptionsMatching(failure -> failure.getCause() instanceof IllegalArgumentException)
                 .until(() -> holder(leadership).equals(next)
                         || (leadership.apply(former).transferTo(next.pid()).join()
                                 && holder(leadership).equals(next)));

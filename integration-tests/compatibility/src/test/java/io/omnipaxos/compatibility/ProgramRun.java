@@ -102,6 +102,7 @@ final class ProgramRun {
                 "-Dspring.data.redis.host=127.0.0.1",
                 "-Dspring.data.redis.port=" + redisPort,
                 "-Dprograms.database-url=" + database.url(database.administrator()),
+                "-Dprograms.library=" + library.version(),
                 "-Dprograms.level.embedded=" + library.embeddedLevel(),
                 "-Dprograms.level.database=" + library.databaseLevel()));
         command.addAll(List.of("-cp", classPath, "com.example.support.Runner"));
