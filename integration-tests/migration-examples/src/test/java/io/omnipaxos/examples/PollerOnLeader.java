@@ -20,7 +20,7 @@ class PollerOnLeader {
         inbox.open();
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(usedByWork = true)
     void close() {
         inbox.close();
     }
