@@ -37,6 +37,9 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Prints what its work does. Profiles select the work, and {@code named} gives it a name. */
 @Configuration(proxyBeanMethods = false)
@@ -282,21 +285,37 @@ class LifeCycleNode {
     @LeaderLifecycle(name = NAME)
     static class FeedOfName extends Feed {}
 
+    abstract static class Sender {
+
+        final RestClient client = RestClient.create();
+
+        @Autowired
+        JdbcTemplate jdbc;
+
+        @Autowired
+        TransactionTemplate transactions;
+
+        @Value("${work.target}")
+        String target;
+
+        List<Long> oldestRows() {
+            return jdbc.queryForList("select id from outbox order by id limit 100", Long.class);
+        }
+
+        void send(long id) {
+            client.post().uri(target + id).retrieve().toBodilessEntity();
+        }
+
+        void move(long id) {
+            send(id);
+            jdbc.update("delete from outbox where id = ?", id);
+        }
+    }
+
     /** The guide's relay, with another system as its target. */
     @Component
     @Profile("relay")
-    static class Relay {
-
-        private final RestClient client = RestClient.create();
-
-        @Autowired
-        private JdbcTemplate jdbc;
-
-        @Autowired
-        private TransactionTemplate transactions;
-
-        @Value("${work.target}")
-        private String target;
+    static class Relay extends Sender {
 
         @WhileLeader(fenced = true)
         void relay() throws InterruptedException {
@@ -308,12 +327,94 @@ class LifeCycleNode {
         }
 
         private int relayBatch() {
-            List<Long> ids = jdbc.queryForList("select id from outbox order by id limit 100", Long.class);
-            for (long id : ids) {
-                client.post().uri(target + id).retrieve().toBodilessEntity();
-                jdbc.update("delete from outbox where id = ?", id);
-            }
+            List<Long> ids = oldestRows();
+            ids.forEach(this::move);
             return ids.size();
+        }
+    }
+
+    @Component
+    @Profile("parallel-relay")
+    static class ParallelRelay extends Sender {
+
+        @WhileLeader(fenced = true)
+        Flux<?> relay() {
+            return Flux.defer(() -> Flux.fromIterable(oldestRows()))
+                    .flatMap(
+                            id -> Mono.fromRunnable(() -> transactions.executeWithoutResult(status -> move(id)))
+                                    .subscribeOn(Schedulers.boundedElastic()),
+                            4)
+                    .repeat();
+        }
+    }
+
+    /** Takes a message, books it in a transaction, and then acknowledges it. */
+    @Component
+    @Profile("consumer")
+    static class Consumer extends Sender {
+
+        @WhileLeader(fenced = true)
+        void consume() {
+            while (!Thread.currentThread().isInterrupted()) {
+                long id = Long.parseLong(
+                        client.get().uri(target + "next").retrieve().body(String.class));
+                transactions.executeWithoutResult(
+                        status -> jdbc.update("insert into booked select ? from pg_sleep(0.03)", id));
+                send(id);
+            }
+        }
+    }
+
+    @Component
+    @Profile("resources")
+    @LeaderLifecycle(name = NAME, usedByWork = true)
+    static class SlowClient extends Feed {
+
+        @Override
+        public void start() {
+            LockSupport.parkNanos(1_500_000_000);
+            super.start();
+        }
+    }
+
+    @Component
+    @Profile("resources")
+    static class Journal {
+
+        @OnLeaderRevoked(name = NAME, usedByWork = true)
+        void close() {
+            report("journal closed");
+        }
+    }
+
+    @Component
+    @Profile("resources")
+    static class Export {
+
+        @LeaderOnly(name = NAME)
+        @Scheduled(fixedDelay = 10)
+        void export() {
+            work("job");
+        }
+    }
+
+    /** Ends its process with its leadership, as operators do. */
+    @RestController
+    @Profile("exit")
+    static class Operator {
+
+        private volatile boolean armed;
+
+        @PostMapping("/arm")
+        void arm() {
+            armed = true;
+        }
+
+        @OnLeaderRevoked(name = NAME)
+        void exit() {
+            if (armed) {
+                System.exit(1);
+            }
         }
     }
 

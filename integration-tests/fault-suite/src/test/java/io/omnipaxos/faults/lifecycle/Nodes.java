@@ -3,6 +3,7 @@ package io.omnipaxos.faults.lifecycle;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.fixtures.PostgresServer;
@@ -31,6 +32,11 @@ import org.springframework.web.client.RestClient;
 final class Nodes implements AutoCloseable {
 
     static final List<Integer> ALL = List.of(1, 2, 3);
+
+    /** The system property {@code control} selects an earlier release, such as {@code 0.7.0}. */
+    private static final Release RELEASE = Optional.ofNullable(System.getProperty("control"))
+            .map(version -> Release.recorded(Repository.file("integration-tests/released/" + version)))
+            .orElseGet(Release::current);
 
     final PostgresServer database = new PostgresServer();
 
@@ -81,7 +87,7 @@ final class Nodes implements AutoCloseable {
         // The test kit would replace the defaults of an application.
         command.addAll(List.of(
                 "-cp",
-                Repository.classPath()
+                RELEASE.classPath().stream()
                         .map(Path::toString)
                         .filter(entry -> !entry.contains("omnipaxos-spring-boot-starter-test"))
                         .collect(Collectors.joining(File.pathSeparator)),

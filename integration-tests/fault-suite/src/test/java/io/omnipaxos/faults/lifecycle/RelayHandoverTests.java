@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -14,7 +15,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The system property {@code handovers} sets the number of planned handovers. */
 @Tag("long")
@@ -29,16 +32,25 @@ class RelayHandoverTests {
     private record Row(String id, long micros) {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"embedded", "database"})
-    void noRowIsSentTwice(String mode) throws IOException {
+    @CsvSource({
+        "embedded, relay",
+        "database, relay",
+        "embedded, consumer",
+        "database, consumer",
+        "embedded, parallel-relay",
+        "database, parallel-relay"
+    })
+    void noRowIsRepeated(String mode, String task) throws IOException {
         HttpServer target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         target.createContext("/", this::receive);
+        target.createContext("/next", this::offerOldestMessage);
         target.start();
         String url = "work.target=http://127.0.0.1:" + target.getAddress().getPort() + "/";
         try (Nodes nodes =
-                new Nodes(mode, "", "spring.profiles.active=relay", url, "omnipaxos.handover.failback-delay=1s")) {
+                new Nodes(mode, "", "spring.profiles.active=" + task, url, "omnipaxos.handover.failback-delay=1s")) {
             nodes.database.execute(
                     "create table outbox (id bigint primary key)",
+                    "create table booked (id bigint)",
                     "insert into outbox select generate_series(1, 100000)");
             nodes.startAll();
             nodes.patiently("the preferred node").until(() -> nodes.leader() == 1);
@@ -57,15 +69,21 @@ class RelayHandoverTests {
                             rows.get(index).micros() - rows.get(index - 1).micros())
                     .max()
                     .orElseThrow();
+            List<String> done = task.equals("consumer")
+                    ? new JdbcTemplate(new DriverManagerDataSource(nodes.database.url(nodes.database.administrator())))
+                            .queryForList("select id from booked", String.class)
+                    : rows.stream().map(Row::id).toList();
             System.out.printf(
-                    "%s: %d elections, %d rows, longest pause %d ms%n",
+                    "%s, %s: %d elections, %d rows, %d repeated, longest pause %d ms%n",
                     mode,
+                    task,
                     nodes.events(began).stream()
                             .filter(event -> event.text().equals("elected"))
                             .count(),
                     rows.size(),
+                    done.size() - done.stream().distinct().count(),
                     longestPause / 1000);
-            assertThat(rows.stream().map(Row::id)).doesNotHaveDuplicates();
+            assertThat(done).isNotEmpty().doesNotHaveDuplicates();
         } finally {
             target.stop(0);
         }
@@ -92,6 +110,15 @@ class RelayHandoverTests {
     private void awaitRows(Nodes nodes) {
         int expected = received.size() + 37;
         nodes.patiently("further rows").until(() -> received.size() >= expected);
+    }
+
+    /** For the consumer, the other system is a broker, and each row that it receives is an acknowledgement. */
+    private void offerOldestMessage(HttpExchange exchange) throws IOException {
+        byte[] id = String.valueOf(received.stream().map(Row::id).distinct().count())
+                .getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(200, id.length);
+        exchange.getResponseBody().write(id);
+        exchange.close();
     }
 
     /** The other system takes 10 ms for a row. */
