@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 
 /**
  * Each seed runs a random scenario of the simulator while leaders begin and end fenced runs, so that the invariants cover
- * extended leases and deferred readmissions. An {@link OrdinaryDay} follows.
+ * extended leases and deferred readmissions. An {@link OrdinaryDay} and {@link ChangingLeases} follow.
  */
 public final class LongWorkSimulation {
 
@@ -35,6 +35,7 @@ public final class LongWorkSimulation {
         return SessionSimulation.sum(from, count, threads, seed -> {
             long runs = new LongWorkSimulation(seed).run();
             new OrdinaryDay(seed).run();
+            new ChangingLeases(seed).run();
             return runs;
         });
     }

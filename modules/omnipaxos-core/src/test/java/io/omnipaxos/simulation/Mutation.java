@@ -468,11 +468,12 @@ enum Mutation {
     DATABASE_UNCONFIRMED_ROWS_REPORTED_AS_LOST(
             "database/DatabaseReplica", "if (log.hasUnconfirmedRows()) {", "if (false) {"),
     DATABASE_FORMER_PRIMARY_REPORTED_AS_A_LOSS("database/DatabaseReplica", "!isLostOnThePrimary(log)", "false"),
-    LONG_WORK_LATER_ORDINARY_GRANT_COUNTS("replica/LeaseExtension", " && answer.round() <= lastRound", ""),
+    LONG_WORK_LATER_ORDINARY_GRANT_COUNTS("replica/LeaseExtension", " && round <= lastRound", ""),
+    LONG_WORK_SHORTER_EXTENSION_COUNTS("replica/LeaseExtension", "extendedNanos >= nanos", "extendedNanos > 0"),
     LONG_WORK_EXTENSION_NEVER_ENDS(
             "replica/OwnLeadership",
-            "return parts.leaseWorkload().needsExtendedLease()",
-            "return current.extension().isRequested() || parts.leaseWorkload().needsExtendedLease()"),
+            "parts.leaseWorkload().neededLeaseNanos()",
+            "Math.max(current.extension().requestedNanos(), parts.leaseWorkload().neededLeaseNanos())"),
     LONG_WORK_GRACE_QUORUM_OMITS_SELF("replica/OutageGrace", "others + 1 >=", "others >="),
     LONG_WORK_OVERLAP_WAITS_FOREVER("internal/tenure/IdleWait", "generations >= GENERATIONS", "false"),
     LONG_WORK_DRAIN_SPARES_NO_RUN("internal/embedded/MembershipChanges", "leadership.spareRuns();", ""),

@@ -249,7 +249,7 @@ final class OwnLeadership {
         // Once a tick, so that an election of changing mind makes no storm of messages.
         boolean changed = !current.isClosing() && canLead(current) != saidHappy && parts.ticks() != changedAtTick;
         changedAtTick = changed ? parts.ticks() : changedAtTick;
-        boolean extending = !current.extension().isRequested() && extendsLease(current);
+        boolean extending = extensionNanos(current) > current.extension().requestedNanos();
         if (present == current
                 && (changed || extending || (late && current.leadsAt(parts.now())))
                 && asksForGrants(current)) {
@@ -460,7 +460,7 @@ final class OwnLeadership {
         saidHappy = canLead(current);
         boolean happy = saidHappy && followed;
         long round = current.held().beginRound(parts.now(), happy);
-        long leaseNanos = current.extension().beginRound(parts.now(), happy, extendsLease(current));
+        long leaseNanos = current.extension().beginRound(round, parts.now(), happy, extensionNanos(current));
         if (happy) {
             parts.gate().grant(current.ballot(), parts.nowNanos() + leaseNanos);
         }
@@ -476,11 +476,11 @@ final class OwnLeadership {
         receivers.forEach(pid -> parts.send(pid, heartbeat));
     }
 
-    /** A leader that has already lost its quorum would only delay its successor by beginning an extension. */
-    private boolean extendsLease(LeadershipState current) {
-        return parts.leaseWorkload().needsExtendedLease()
-                && (current.extension().isRequested()
-                        || (current.isGranted() && current.contact().isThere()));
+    /** A leader that has already lost its quorum would only delay its successor by asking for more time than before. */
+    private long extensionNanos(LeadershipState current) {
+        long needed = parts.leaseWorkload().neededLeaseNanos();
+        long requested = current.extension().requestedNanos();
+        return needed <= requested || (current.isGranted() && current.contact().isThere()) ? needed : requested;
     }
 
     private boolean canLead(LeadershipState current) {

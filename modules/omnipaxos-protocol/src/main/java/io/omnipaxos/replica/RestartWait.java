@@ -20,7 +20,7 @@ final class RestartWait {
 
     /**
      * @param configuredNanos this node's own lease duration, the best guess for the next grant while there is none
-     * @param extendedNanos this node's extended lease, or 0
+     * @param extendedNanos this node's longest extended lease, or 0
      */
     RestartWait(EffectsBuilder effects, long configuredNanos, long extendedNanos, long storedNanos, long nowNanos) {
         this.effects = effects;
@@ -41,7 +41,8 @@ final class RestartWait {
         latestEndsAtNanos = nowNanos + nanos;
         allEndAtNanos = Math.max(allEndAtNanos, latestEndsAtNanos);
         if (nanos > storedNanos) {
-            store(nanos);
+            // One write covers all extended leases.
+            store(nanos > configuredNanos ? Math.max(nanos, extendedNanos) : nanos);
         }
     }
 

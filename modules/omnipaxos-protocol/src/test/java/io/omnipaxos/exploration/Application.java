@@ -10,8 +10,6 @@ import io.omnipaxos.internal.workload.Workload;
 /** What the application contributes to a replica: its election, and whether its work needs the extended lease. */
 final class Application implements Election.Factory, Workload.Provider, Workload, LeaseWorkload {
 
-    private static final long GRACE = Setup.EXTENDED_LEASE + Setup.TIMEOUT / 2;
-
     private final Cluster cluster;
     private final long pid;
     private final long boot;
@@ -62,11 +60,14 @@ final class Application implements Election.Factory, Workload.Provider, Workload
 
     @Override
     public long graceNanos(long requestedLeaseNanos) {
-        return requestedLeaseNanos > Setup.TIMEOUT ? GRACE : 0;
+        return requestedLeaseNanos > Setup.TIMEOUT ? requestedLeaseNanos + Setup.TIMEOUT / 2 : 0;
     }
 
     @Override
-    public boolean needsExtendedLease() {
-        return cluster.needsExtendedLease();
+    public long neededLeaseNanos() {
+        if (cluster.needsExtendedLease()) {
+            return Setup.EXTENDED_LEASE;
+        }
+        return cluster.setup().has(Setup.Option.PAUSING) ? Setup.LEASE_AFTER_PAUSE : 0;
     }
 }

@@ -62,6 +62,12 @@ class DisturbanceTest {
     }
 
     @Test
+    void theLeaseAfterAPauseLiesBetweenTheOthers() {
+        assertThat(after("3/2/2 pausing: +1 pause 2; +5 wait").leader()).isNotNull();
+        assertThat(after("3/2/2 pausing: +1 pause 2; +6 wait").leader()).isNull();
+    }
+
+    @Test
     void driftReachesBothEndsOfItsBound() {
         Cluster cluster = after("3/2/2: +0 drift 2");
         long slow = cluster.node(2).now().nanos();

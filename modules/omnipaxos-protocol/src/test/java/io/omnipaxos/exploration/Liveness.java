@@ -63,6 +63,7 @@ final class Liveness {
     private static int boundOf(Schedule schedule) {
         boolean simple = !schedule.setup().has(Setup.Option.COLD)
                 && !schedule.setup().has(Setup.Option.EXTENDED)
+                && !schedule.setup().has(Setup.Option.PAUSING)
                 && schedule.steps().size() == 1
                 && SIMPLE_FAULTS.contains(schedule.steps().get(0).disturbance().kind());
         // A leader keeps its lease for a while after its disk has stalled, and only then an election begins.

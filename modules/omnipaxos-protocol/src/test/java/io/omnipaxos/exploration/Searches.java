@@ -31,6 +31,10 @@ final class Searches {
                 "three nodes, any disturbance at a cold start",
                 any(List.of(coldStart("3/2/2 cold late:", 0, 0, 0)), 12));
         searches.put("three nodes, any disturbance after a history", any(historiesOfThree(), 5));
+        searches.put("three nodes, any disturbance while the lease changes", any(changingLeases("3/2/2"), 5));
+        searches.put(
+                "five nodes, any disturbance but a cut while the lease changes",
+                of(changingLeases("5/3/3"), ALL_BUT_CUTS, 1));
         searches.put("five nodes, every topology after a history", topologies(historiesOfFive(), 1));
         searches.put("three nodes with flexible quorums, any two disturbances", any(beginnings("3/3/2:"), 1, 1));
         searches.put("three nodes, any two disturbances", any(beginnings("3/2/2:"), 1, 8));
@@ -83,6 +87,16 @@ final class Searches {
                 "3/2/2: +0 hold 2>1; +0 handover 3; +8 wait",
                 // A follower has promised the ballot of a candidate that did not win.
                 "3/2/2: +0 cut 1-2; +6 campaign 1; +1 wait");
+    }
+
+    /** The lease is between its bounds, grows, shrinks, or does both while the responses to earlier heartbeats are on their way. */
+    private static List<Schedule> changingLeases(String quorums) {
+        return beginnings(
+                quorums + " pausing:",
+                quorums + " pausing: +0 extend",
+                quorums + " extended pausing: +0 extend",
+                quorums + " pausing: +0 delay 2; +2 extend",
+                quorums + " extended pausing: +0 delay 2; +2 extend; +1 extend");
     }
 
     private static List<Schedule> historiesOfFive() {

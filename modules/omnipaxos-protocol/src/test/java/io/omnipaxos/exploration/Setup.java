@@ -17,6 +17,8 @@ record Setup(Quorums quorums, Set<Option> options) {
 
     static final long EXTENDED_LEASE = 2 * TIMEOUT;
 
+    static final long LEASE_AFTER_PAUSE = 7 * TIMEOUT / 5;
+
     /** Far above the default, so that a lease that ignores drift is wrong by almost a tick. */
     static final int DRIFT_PERCENT = 10;
 
@@ -33,6 +35,8 @@ record Setup(Quorums quorums, Set<Option> options) {
         LATE,
         /** The leader asks for the extended lease from the beginning. */
         EXTENDED,
+        /** Unless it needs the extended lease, a leader asks for one between that and the ordinary one, as after a short pause. */
+        PAUSING,
         /** Ten ticks per election timeout and staggered heartbeats, as with the default settings, instead of five ticks. */
         FINE;
 

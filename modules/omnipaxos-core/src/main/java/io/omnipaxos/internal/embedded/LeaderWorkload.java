@@ -24,7 +24,7 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
     private final ProcessPauses pauses;
 
     private long token;
-    private boolean needsExtendedLease;
+    private long neededLeaseNanos;
 
     /** The latest tick at which the log had made progress. */
     private long progressNanos;
@@ -75,7 +75,7 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
 
     void granted(long fencingToken) {
         token = fencingToken;
-        needsExtendedLease = false;
+        neededLeaseNanos = 0;
     }
 
     /**
@@ -97,7 +97,7 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
         pauses.tick(nowNanos, leadership.eligibility().hasStarted());
     }
 
-    /** Looks at the running work, which is too expensive for each step. Returns whether it has begun to need an extended lease. */
+    /** Looks at the running work, which is too expensive for each step. Returns whether a longer lease is needed than before. */
     boolean refresh(long nowNanos) {
         if (node.settings().interruptsOnLoss()) {
             leadership.local().awaitedWork().forEach(AdmittedWork::dependOnToken);
@@ -105,15 +105,15 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
         // A lease that lapses during a drain does not resume.
         boolean draining = (changes.hasWaited() || leadership.sparesRuns())
                 && leadership.local().isHandingOver();
-        boolean before = needsExtendedLease;
-        needsExtendedLease = timings.extendedLease() > 0
-                && (pauses.areExpected(nowNanos)
-                        || (!leadership.admissions().isEmpty()
-                                && leadership
-                                        .local()
-                                        .awaitedWork()
-                                        .anyMatch(work -> draining || work.needsExtendedLease(token, nowNanos))));
-        return needsExtendedLease && !before;
+        boolean longWork = timings.extendedLease() > 0
+                && !leadership.admissions().isEmpty()
+                && leadership
+                        .local()
+                        .awaitedWork()
+                        .anyMatch(work -> draining || work.needsExtendedLease(token, nowNanos));
+        long before = neededLeaseNanos;
+        neededLeaseNanos = longWork ? timings.extendedLease() : pauses.leaseNanos(nowNanos);
+        return neededLeaseNanos > before;
     }
 
     @Override
@@ -132,7 +132,7 @@ final class LeaderWorkload implements Workload, LeaseWorkload {
     }
 
     @Override
-    public boolean needsExtendedLease() {
-        return needsExtendedLease;
+    public long neededLeaseNanos() {
+        return neededLeaseNanos;
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>So a follower keeps its names, locks and calls while it waits for a silent leader and then elects another. The default session is the
  * shortest that allows the full grace. A shorter session shortens the grace and the extended lease instead.
  *
- * @param extendedLease what a leader requests while long work depends on its token or its process pauses, or 0 if it never extends its lease. A node also
+ * @param extendedLease what a leader requests while long work depends on its token, and at most after a pause, or 0 if it never extends its lease. A node also
  *     never lowers its stored restart wait below this value, so that only the first extension on a disk needs a write
  * @param grace for how long the followers of such a leader wait for it, or 0
  * @param renewAfter the age at which a session is renewed with the next tick
@@ -53,6 +53,9 @@ public record Timings(
     private static final double RENEWAL = 0.5;
 
     private static final int SESSION_WITHOUT_EXTENSION = 6;
+
+    /** The next pause may be longer than the last, and begins up to a heartbeat interval after a renewal. */
+    private static final double LEASE_PER_PAUSE = 3;
 
     private static final int RENEWALS_PER_SESSION = 6;
     private static final int TICKS_PER_SESSION = 24;
@@ -112,6 +115,11 @@ public record Timings(
     /** Returns the longest time from the failure of a leader until the other nodes can use the log again. */
     public long longestFailover() {
         return Math.max(lease, grace) + (long) (ELECTION * electionTimeout);
+    }
+
+    /** Returns the lease for a process that has paused, rounded to whole ordinary leases, or 0 if the lease is never extended. */
+    public long leaseAfter(long pause) {
+        return Math.min(extendedLease, Math.round(LEASE_PER_PAUSE * pause / lease) * lease);
     }
 
     /** Returns the least timeout with which a follower's append or read outlasts a failover. */

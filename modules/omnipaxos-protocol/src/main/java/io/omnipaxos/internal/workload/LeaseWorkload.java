@@ -5,7 +5,7 @@ public interface LeaseWorkload {
 
     LeaseWorkload NONE = new LeaseWorkload() {};
 
-    /** Returns the duration of an extended lease, which never changes, or 0 if the lease is never extended. */
+    /** Returns the duration of the longest extended lease, which never changes, or 0 if the lease is never extended. */
     default long extendedLeaseNanos() {
         return 0;
     }
@@ -20,7 +20,8 @@ public interface LeaseWorkload {
         return false;
     }
 
-    default boolean needsExtendedLease() {
-        return false;
+    /** Returns the extended lease that is needed now, or 0. There must be few distinct values, because a leader tracks each of them. */
+    default long neededLeaseNanos() {
+        return 0;
     }
 }
