@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A failback waits for an idle moment. The drain timeout is ten seconds. */
+/** A failback or a readmission waits for an idle moment. The drain timeout is ten seconds. */
 @QuietNodes
 class DeferredHandoverTest {
 
@@ -25,13 +25,15 @@ class DeferredHandoverTest {
     private SimulatedNode preferred;
     private ClusterLeadership leadership;
 
-    /** Runs back to back, unless it is a job that is held back. */
+    /** Runs back to back, unless it has a rest or is a job that is held back. */
     private final class Work {
 
         final boolean job;
         final Duration length;
         LongRun run;
+        boolean hasRun;
         Duration end;
+        Duration rest = Duration.ZERO;
         Duration longestGap = Duration.ZERO;
 
         Work(boolean job, long millis, long delayMillis) {
@@ -51,7 +53,8 @@ class DeferredHandoverTest {
             }
             Duration gap = simulation.now().minus(end);
             longestGap = gap.compareTo(longestGap) > 0 ? gap : longestGap;
-            if (!job || !leadership.holdsBack(this)) {
+            if ((!hasRun || gap.compareTo(rest) >= 0) && (!job || !leadership.holdsBack(this))) {
+                hasRun = true;
                 run = new LongRun(leadership.local());
                 end = simulation.now().plus(length);
                 if (job) {
@@ -142,6 +145,71 @@ class DeferredHandoverTest {
 
         assertThat(failsBack).isFalse();
         assertThat(simulation.allMembersVote()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 100, 2000, 7000})
+    void aReadmissionDrainsLongPollsButNoRunOfAJob(long jobMillis) {
+        List<Work> polls = List.of(new Work(false, 12_000, 0), new Work(false, 12_000, 1000));
+        if (jobMillis > 0) {
+            new Work(true, jobMillis, 0);
+        }
+
+        assertThat(readmissionBeginsWithin(Duration.ofSeconds(38).plusMillis(jobMillis)))
+                .isTrue();
+        assertThat(work).allMatch(each -> !each.job || each.run == null);
+        simulation.runWhile(() -> polls.stream().allMatch(poll -> poll.run.isIntact()), Duration.ofSeconds(12));
+        polls.forEach(poll -> poll.run.end());
+        simulation.run(Duration.ofSeconds(2));
+
+        assertThat(simulation.allMembersVote()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadmissionStopsNothingForAnExportBesideLongPolls(boolean job) {
+        new Work(false, 12_000, 0);
+        new Work(false, 12_000, 6000);
+        new Work(job, 3_600_000, 10_000);
+        Work poller = new Work(true, 2000, 0);
+
+        assertThat(readmissionBeginsWithin(Duration.ofMinutes(2))).isFalse();
+        assertThat(poller.longestGap).isLessThan(POLL);
+    }
+
+    @Test
+    void aReadmissionDoesNotDrainTwoLongCallsThatOverlapOnce() {
+        new Work(false, 500, 0);
+        new Work(true, 10_000, 0).rest = Duration.ofDays(1);
+        new Work(false, 20_000, 5000).rest = Duration.ofDays(1);
+        new Work(false, 3_600_000, 20_000);
+
+        assertThat(readmissionBeginsWithin(Duration.ofMinutes(1))).isFalse();
+    }
+
+    @Test
+    void aReadmissionDoesNotDrainCallsThatLeaveGaps() {
+        Work export = new Work(true, 50_000, 0);
+        export.rest = Duration.ofDays(1);
+        Work report = new Work(false, 12_000, 0);
+        report.rest = Duration.ofSeconds(3);
+
+        assertThat(readmissionBeginsWithin(Duration.ofMinutes(1))).isTrue();
+        assertThat(report.run).isNull();
+    }
+
+    private boolean readmissionBeginsWithin(Duration limit) {
+        cluster.perform(ActionKind.REPLACE_DISK, preferred.pid());
+        Duration end = simulation.now().plus(limit);
+        long token = leadership.local().call(current -> current);
+        while (simulation.now().compareTo(end) < 0) {
+            work.forEach(Work::step);
+            simulation.run(POLL.dividedBy(2));
+            if (leadership.local().isHandingOver() || !leadership.local().holdsLease(token)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Polls as a failback does, for as long as the leader admits work. */

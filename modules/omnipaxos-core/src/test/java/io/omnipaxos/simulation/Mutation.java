@@ -475,7 +475,7 @@ enum Mutation {
             "parts.leaseWorkload().neededLeaseNanos()",
             "Math.max(current.extension().requestedNanos(), parts.leaseWorkload().neededLeaseNanos())"),
     LONG_WORK_GRACE_QUORUM_OMITS_SELF("replica/OutageGrace", "others + 1 >=", "others >="),
-    LONG_WORK_OVERLAP_WAITS_FOREVER("internal/tenure/IdleWait", "generations >= GENERATIONS", "false"),
+    LONG_WORK_OVERLAP_WAITS_FOREVER("internal/tenure/IdleWait", "calls.ended >= GENERATIONS", "false"),
     LONG_WORK_DRAIN_SPARES_NO_RUN("internal/embedded/MembershipChanges", "leadership.spareRuns();", ""),
     LONG_WORK_WAIT_IGNORES_STOPPING_VOTER("replica/Reconfiguration", " && !isQuorumLeaving()", ""),
     LONG_WORK_DRAIN_IGNORES_STOPPING_VOTER(

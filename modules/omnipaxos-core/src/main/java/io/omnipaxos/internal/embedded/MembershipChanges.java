@@ -24,7 +24,8 @@ final class MembershipChanges implements MembershipWorkload {
             "A membership change waits for the leader's running work, for up to twelve hours, and the nodes that it admits have no vote"
                     + " until then. Three members of which one has no vote tolerate no failure: if another one fails, there is no leader until it returns."
                     + " Stop no other member meanwhile. To end the wait, and interrupt the work after the drain timeout, use the"
-                    + " action 'reconfigure'";
+                    + " action 'reconfigure'. If leader-only calls keep overlapping, the leader soon starts no new work until they have ended."
+                    + " To avoid that, give long calls a name with @LeaderOnly(name = ...)";
 
     private final NodeContext node;
     private final ConfiguredMembership membership;

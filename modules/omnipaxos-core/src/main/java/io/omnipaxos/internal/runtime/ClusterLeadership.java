@@ -204,9 +204,11 @@ public final class ClusterLeadership implements Grantor {
                 && last.token() == lease.fencingToken()
                 && !last.over()
                 && now - last.askedNanos() < FORGET_AFTER.toNanos();
+        // A missing vote justifies a long drain, and a failback does not.
+        Duration callLimit = successor == 0 ? SPARING_DRAIN : Duration.ZERO;
         IdleWait idle = last != null && continues
                 ? last.idle()
-                : new IdleWait(local, () -> started().protocol().probeDisks(successor), now);
+                : new IdleWait(local, callLimit, () -> started().protocol().probeDisks(successor), now);
         // Before the poll, which may hold jobs back.
         deferred = new Deferred(successor, lease.fencingToken(), idle, now, false);
         boolean over = idle.isOver(now);

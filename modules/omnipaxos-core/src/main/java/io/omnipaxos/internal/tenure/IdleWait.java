@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the last long run has ended, the next one is held back for as long as the handover needs to begin.
  *   <li>If runs always overlap, the job with the oldest run is held back after that run, at first for as long as the run took. So a
  *       long job waits for the shorter ones, and not the reverse.
- *   <li>Calls cannot be held back. If they always overlap and end within the drain timeout, the handover waits for them.
+ *   <li>Calls cannot be held back. If they always overlap and end within a limit, the handover begins and waits for them.
  *   <li>A write must just have succeeded. An idle leader outlasts a stalled disk, but a handover would not.
  * </ul>
  *
@@ -38,30 +38,33 @@ public final class IdleWait {
     private final LocalLeadership leadership;
     private final Supplier<BooleanSupplier> probes;
     private final long drainNanos;
+    private final long callLimitNanos;
     private final IdentityHashMap<Object, Long> heldUntilNanos = new IdentityHashMap<>();
     private long allHeldUntilNanos;
     private long polledNanos;
 
-    private List<? extends AdmittedWork> generation = List.of();
-    private long generationBeganNanos;
-    private long lastGenerationNanos;
-    private int generations;
-    private int longGenerations;
+    private final Generations longWork = new Generations(SHORT_NANOS);
+    private final Generations calls = new Generations(0);
+    private long calledNanos;
 
-    /** The oldest work at the last poll, unless it was short. */
+    /** The oldest work that delayed the handover at the last poll. */
     private @Nullable AdmittedWork oldest;
 
     private @Nullable BooleanSupplier probe;
     private long probedNanos;
 
-    /** @param probes starts a write, and returns a test of whether it has succeeded; must not block */
-    public IdleWait(LocalLeadership leadership, Supplier<BooleanSupplier> probes, long nowNanos) {
+    /**
+     * @param callLimit the length of overlapping calls for which the handover may stop other work, if that exceeds the drain timeout
+     * @param probes starts a write, and returns a test of whether it has succeeded; must not block
+     */
+    public IdleWait(LocalLeadership leadership, Duration callLimit, Supplier<BooleanSupplier> probes, long nowNanos) {
         this.leadership = leadership;
         this.probes = probes;
         this.drainNanos = leadership.renewal().drainTimeout().toNanos();
+        this.callLimitNanos = Math.max(drainNanos, callLimit.toNanos());
         this.allHeldUntilNanos = nowNanos;
         this.polledNanos = nowNanos;
-        this.generationBeganNanos = nowNanos;
+        this.calledNanos = nowNanos;
         this.probedNanos = nowNanos - MIN_PROBE_NANOS;
     }
 
@@ -72,13 +75,15 @@ public final class IdleWait {
         }
         polledNanos = nowNanos;
         List<? extends AdmittedWork> running = leadership.awaitedWork().toList();
-        countGenerations(running, nowNanos);
-        followOldest(running, nowNanos);
-        boolean drainsCalls = generations >= GENERATIONS
-                && lastGenerationNanos < drainNanos
-                && nowNanos - generationBeganNanos < MOMENT_NANOS;
-        if (running.stream()
-                .anyMatch(work -> work.ageNanos(nowNanos) >= SHORT_NANOS && (work.job() != null || !drainsCalls))) {
+        longWork.update(running, nowNanos);
+        boolean drainsCalls =
+                drainsCalls(running.stream().filter(work -> work.job() == null).toList(), nowNanos);
+        followOldest(
+                running.stream()
+                        .filter(work -> work.job() != null || !drainsCalls)
+                        .toList(),
+                nowNanos);
+        if (oldest != null) {
             allHeldUntilNanos = nowNanos;
             probe = null;
             return false;
@@ -105,21 +110,22 @@ public final class IdleWait {
         return nowNanos - polledNanos < MOMENT_NANOS;
     }
 
-    private void countGenerations(List<? extends AdmittedWork> running, long nowNanos) {
-        if (generation.stream().noneMatch(AdmittedWork::isAwaited)) {
-            if (!generation.isEmpty()) {
-                lastGenerationNanos = nowNanos - generationBeganNanos;
-                generations++;
-                longGenerations += lastGenerationNanos >= SHORT_NANOS ? 1 : 0;
-            }
-            generation = running;
-            generationBeganNanos = nowNanos;
+    /** A call that outlasts those before it may never end, so the handover does not begin beside it. */
+    private boolean drainsCalls(List<? extends AdmittedWork> running, long nowNanos) {
+        calls.update(running, nowNanos);
+        if (!running.isEmpty()) {
+            calledNanos = nowNanos;
+        } else if (nowNanos - calledNanos >= MOMENT_NANOS) {
+            calls.ended = 0;
         }
+        return calls.ended >= GENERATIONS
+                && calls.lastNanos < (longWork.ended >= GENERATIONS ? callLimitNanos : drainNanos)
+                && nowNanos - calls.beganNanos < calls.lastNanos + MOMENT_NANOS;
     }
 
     /** The hold grows with each further generation, because jobs with runs of different lengths may otherwise never meet. */
     private void followOldest(List<? extends AdmittedWork> running, long nowNanos) {
-        int factor = Math.max(0, longGenerations - GENERATIONS + 1);
+        int factor = Math.max(0, longWork.ended - GENERATIONS + 1);
         Object job = oldest == null || oldest.isAwaited() ? null : oldest.job();
         if (oldest != null && job != null) {
             heldUntilNanos.put(job, nowNanos + MOMENT_NANOS + factor * oldest.ageNanos(nowNanos));
@@ -142,5 +148,30 @@ public final class IdleWait {
         boolean written = probe != null && probe.getAsBoolean();
         probe = written ? null : probe;
         return written;
+    }
+
+    /** Counts the generations that have lasted for a minimum time. */
+    private static final class Generations {
+
+        private final long minNanos;
+        private List<? extends AdmittedWork> current = List.of();
+        private long beganNanos;
+        private long lastNanos;
+        private int ended;
+
+        Generations(long minNanos) {
+            this.minNanos = minNanos;
+        }
+
+        void update(List<? extends AdmittedWork> running, long nowNanos) {
+            if (current.stream().noneMatch(AdmittedWork::isAwaited)) {
+                if (!current.isEmpty()) {
+                    lastNanos = nowNanos - beganNanos;
+                    ended += lastNanos >= minNanos ? 1 : 0;
+                }
+                current = running;
+                beganNanos = nowNanos;
+            }
+        }
     }
 }
