@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.example.support.Application;
 import com.example.support.FailsOn;
+import com.example.support.Journal;
 import com.example.support.Node;
 import com.example.support.Program;
 import com.example.support.Work;
@@ -58,6 +59,13 @@ class RevokedCallbacksProgram extends Program {
         assertThat(entries("ordered")).containsExactly("unit", "saved", "closed");
     }
 
+    @Test
+    void theCallbackOfADependentBeanFollowsThatOfTheTask() {
+        handOverDuringUnit("dependent");
+
+        assertThat(entries("dependent")).containsExactly("unit", "saved", "totalled");
+    }
+
     /** The opposite program, whose callback closes what the work uses, declares {@code usedByWork}. */
     @Test
     void aCallbackTellsRunningWorkToStop() {
@@ -78,7 +86,7 @@ class RevokedCallbacksProgram extends Program {
     }
 
     @Application
-    @Import({Consumer.class, Connection.class, Export.class})
+    @Import({Consumer.class, Connection.class, Totals.class, Export.class})
     static class Shop {}
 
     static class Consumer extends Work {
@@ -120,6 +128,16 @@ class RevokedCallbacksProgram extends Program {
             journal.add("ordered", "saved");
         }
 
+        @WhileLeader(name = "dependent")
+        void consumeForTotals(Leadership leadership) throws InterruptedException {
+            consume(leadership, "dependent", 5);
+        }
+
+        @OnLeaderRevoked(name = "dependent")
+        void saveForTotals() {
+            journal.add("dependent", "saved");
+        }
+
         /** Only the first holder has work. Its unit begins on request, and continues once the handover has begun. */
         private void consume(Leadership leadership, String name, int steps) throws InterruptedException {
             if (journal.count(name + " began") == 0) {
@@ -133,6 +151,14 @@ class RevokedCallbacksProgram extends Program {
                 });
             }
             new CountDownLatch(1).await();
+        }
+    }
+
+    record Totals(Consumer consumer, Journal journal) {
+
+        @OnLeaderRevoked(name = "dependent")
+        void total() {
+            journal.add("dependent", "totalled");
         }
     }
 

@@ -89,6 +89,34 @@ class UnitsOfWorkProgram extends Program {
     }
 
     @Test
+    void soDoesAConsumerThatAsksWhetherItLeads() {
+        BlockingQueue<Integer> queue = messages();
+
+        handOverAt("guarded", () -> {
+            while (true) {
+                int message = queue.take();
+                if (leader.leadership().isLeader()) {
+                    book("guarded", message);
+                }
+            }
+        });
+
+        assertThat(entries("guarded")).isNotEmpty().hasSize(queue.remainingCapacity());
+    }
+
+    @Test
+    void anExportThatHasLeftItsLoopEarlyIsNotMarkedAsComplete() {
+        handOverAt("export", () -> {
+            for (int row = 0; row < 1000 && !Thread.currentThread().isInterrupted(); row++) {
+                book("export", row);
+            }
+            book("export", Thread.interrupted() ? "partial" : "complete");
+        });
+
+        assertThat(entries("export")).endsWith("partial");
+    }
+
+    @Test
     void aTaskBlocksAndWritesInItsCleanup() {
         handOverAt("cleanup", () -> {
             try {
@@ -97,6 +125,7 @@ class UnitsOfWorkProgram extends Program {
                     Thread.sleep(50);
                 }
             } finally {
+                Thread.interrupted();
                 Thread.sleep(700);
                 book("cleanup", "position");
             }

@@ -30,7 +30,8 @@ public @interface OnLeaderRevoked {
     /**
      * Whether the method closes something that leader-only work uses. In a handover, it is then called after the running jobs, calls and
      * tasks have ended or the drain timeout has passed, and after the other revoked callbacks. All work of the leadership also waits for the
-     * {@link OnLeaderElected} methods of this bean. After a lost lease, the method is called without waiting for work.
+     * {@link OnLeaderElected} methods of this bean, even in a transaction or on a pool thread.
+     * After a lost lease, the method is called without waiting for work.
      *
      * <p>By default, the method is called while that work is still running, so that it can tell the work to stop.
      *

@@ -47,14 +47,15 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>A transaction is cut short after three seconds, and a call two seconds before the drain timeout. A call that may contain the whole
  * loop has only three seconds: one that is older than 30 seconds, and the first unit of a task that has not checked its interrupt. The
- * {@link OnLeaderRevoked} methods of the task's own bean follow the unit. Those of other beans run during it, unless their order is higher.
+ * {@link OnLeaderRevoked} methods of the task's own bean follow the unit. Those of other beans run during it, unless they have a higher
+ * order or their bean depends on it.
  *
  * <p>After the unit, a handover stops the task as follows:
  *
  * <ul>
- *   <li>A loop that checks {@code Thread.currentThread().isInterrupted()} or {@code isLeader()} between its units has half a second to reach
- *       that check, which ends it without an exception. Its cleanup, which belongs in a {@code finally} block, is interrupted after three
- *       seconds. The check must be in the same jar as the task's method.
+ *   <li>A loop that checks {@code Thread.currentThread().isInterrupted()} between its units is interrupted at that check, or
+ *       half a second after the unit. The check must be in the same jar as the task's method. Put the cleanup into a {@code finally} block,
+ *       and call {@code Thread.interrupted()} there before it blocks.
  *   <li>The parallel workers of a suspending or reactive task wait before their next unit, and are cancelled half a second after the last
  *       open one. A transaction that begins on an event loop cannot wait, so put it into a {@link LeaderOnly} method.
  *   <li>Any other task is interrupted or cancelled as the unit ends, before it can take another message.

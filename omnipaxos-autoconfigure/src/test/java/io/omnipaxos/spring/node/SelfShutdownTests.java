@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.OnLeaderElected;
+import io.omnipaxos.spring.OnLeaderRevoked;
+import io.omnipaxos.spring.WhileLeader;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +47,7 @@ class SelfShutdownTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"work", "callback"})
+    @ValueSource(strings = {"work", "callback", "revoked callback", "interrupted task"})
     @Tag("long")
     void exitsWithoutWaitingForItself(String caller) throws Exception {
         Path output = directory.resolve("output");
@@ -85,6 +88,11 @@ class SelfShutdownTests {
                         "spring.lifecycle.timeout-per-shutdown-phase=20m")
                 .applyTo(context);
         CompletableFuture<Void> refreshed = new CompletableFuture<>();
+        CompletableFuture<Void> taskBegan = new CompletableFuture<>();
+        boolean duringHandover = caller.equals("revoked callback") || caller.equals("interrupted task");
+        if (duringHandover) {
+            context.registerBean(Operator.class, () -> new Operator(caller.endsWith("task"), taskBegan));
+        }
         Runnable elected = () -> {
             refreshed.join();
             Leadership leadership = caller.startsWith("named")
@@ -92,6 +100,12 @@ class SelfShutdownTests {
                     : context.getBean(Leadership.class);
             if (caller.endsWith("work")) {
                 new Thread(() -> leadership.run(token -> end.accept(context))).start();
+            } else if (duringHandover) {
+                new Thread(() -> {
+                            taskBegan.join();
+                            end.accept(context);
+                        })
+                        .start();
             } else {
                 end.accept(context);
             }
@@ -100,6 +114,29 @@ class SelfShutdownTests {
         context.register(LifecycleAutoConfiguration.class, OmniPaxosAutoConfiguration.class);
         context.refresh();
         refreshed.complete(null);
+    }
+
+    /** Exits once more when the handover of a shutdown has already begun. */
+    record Operator(boolean exitsInTask, CompletableFuture<Void> began) {
+
+        @WhileLeader
+        void reconcile() {
+            began.complete(null);
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException stopped) {
+                if (exitsInTask) {
+                    System.exit(EXIT_CODE);
+                }
+            }
+        }
+
+        @OnLeaderRevoked
+        void revoked() {
+            if (!exitsInTask) {
+                System.exit(EXIT_CODE);
+            }
+        }
     }
 
     record Callbacks(boolean named, Runnable elected) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkUnits {
 
-    /** The time for an open transaction, and for the cleanup of a task that has left its loop. */
+    /** The time for an open transaction. */
     private static final int LIMIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
     /** The time from the end of a unit to the stop point. */
@@ -53,6 +53,7 @@ public final class WorkUnits {
 
     private boolean hasStopPoint;
     private boolean interruptedAfterUnit;
+    private boolean heldTransaction;
 
     /** When the last transaction or leader-only call ended, or null before the first. */
     private @Nullable Long endedNanos;
@@ -146,6 +147,7 @@ public final class WorkUnits {
             if (!nested) {
                 hasStopPoint = canWait && (hasStopPoint || !open.isEmpty());
                 if (canWait && state == State.DEFERRED) {
+                    heldTransaction |= kind != Kind.CALL;
                     return null;
                 }
             }
@@ -185,19 +187,22 @@ public final class WorkUnits {
         return open.isEmpty() && cancellation == null && (!hasStopPoint || state == State.DEFERRED);
     }
 
-    /**
-     * Called when the task's own code checks whether it should continue, and returns true if it should stop. The interrupt status stays
-     * clear, as after an {@link InterruptedException}, so the task can block in its cleanup.
-     */
-    public synchronized boolean check() {
-        if (!awaitsCheck()) {
-            return false;
+    /** Called before the task's own code checks its interrupt status. Sets that status if a stop is pending. */
+    public synchronized void check() {
+        if (awaitsCheck()) {
+            hasStopPoint = true;
+            if (state == State.DEFERRED) {
+                interruptCurrentThread(true);
+            }
         }
-        hasStopPoint = true;
-        if (state == State.DEFERRED && unitEnded.complete(null)) {
-            graceEndTick = ticks + LIMIT_TICKS;
-        }
-        return state == State.DEFERRED;
+    }
+
+    private void interruptCurrentThread(boolean afterUnit) {
+        state = State.INTERRUPTED;
+        graceEndTick = 0;
+        interruptedAfterUnit |= afterUnit;
+        Thread.currentThread().interrupt();
+        unitEnded.complete(null);
     }
 
     private synchronized void add(Object key, Kind kind, BooleanSupplier hasEnded) {
@@ -271,9 +276,7 @@ public final class WorkUnits {
         }
         state = State.INTERRUPTED;
         if (cancellation == null) {
-            interruptedAfterUnit |= oldest;
-            Thread.currentThread().interrupt();
-            unitEnded.complete(null);
+            interruptCurrentThread(oldest);
         }
         return cancellation;
     }
@@ -308,7 +311,7 @@ public final class WorkUnits {
         }
     }
 
-    /** Completes once the task has been interrupted or has reached its stop point, after {@link #interruptBetweenUnits}. */
+    /** Completes once the task has been interrupted or cancelled, after {@link #interruptBetweenUnits}. */
     public CompletableFuture<Void> unitEnded() {
         return unitEnded.copy();
     }
@@ -316,6 +319,11 @@ public final class WorkUnits {
     /** Returns whether the interrupt may have hit a step that completes a unit, such as an acknowledgement. */
     public synchronized boolean wasInterruptedAfterUnit() {
         return interruptedAfterUnit;
+    }
+
+    /** Returns whether a worker had to wait before a transaction, for which it may already have taken a message. */
+    public synchronized boolean hasHeldTransaction() {
+        return heldTransaction;
     }
 
     /**

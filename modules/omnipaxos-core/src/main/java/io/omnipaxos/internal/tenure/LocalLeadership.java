@@ -7,7 +7,6 @@ import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.concurrent.StoppableCall;
-import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.Listeners.Election;
 import io.omnipaxos.internal.timing.Timings;
@@ -416,10 +415,6 @@ public final class LocalLeadership implements Leadership {
     @SuppressWarnings("deprecation")
     public boolean isLeader() {
         noteUse();
-        WorkUnits task = WorkUnits.current();
-        if (task != null && !QuietChecks.isQuiet()) {
-            boolean unused = task.check();
-        }
         Election election = listeners.election();
         boolean leads = admitsWork();
         if (!leads) {

@@ -206,21 +206,20 @@ class WorkUnitsTest {
     }
 
     @Test
-    void theCheckAfterTheUnitStopsTheLoopAndLeavesThreeSecondsForItsCleanup() {
-        assertThat(units.check()).isFalse();
+    void theInterruptArrivesWithTheCheckAfterTheUnitAndOutlastsACheckpoint() {
+        units.check();
         begin("transaction");
         units.interruptBetweenUnits();
-        assertThat(units.check()).isFalse();
+        units.check();
         WorkUnits.end("transaction");
-
-        assertThat(units.check()).isTrue();
-        assertThat(units.unitEnded()).isDone();
-        tick(LIMIT_TICKS - 1);
-        assertThat(units.check()).isTrue();
         assertThat(Thread.interrupted()).isFalse();
 
-        tick(1);
-        awaitInterrupt();
+        units.check();
+        WorkUnits.begin("put", Kind.LOG_CALL, () -> false);
+        WorkUnits.end("put");
+
+        assertThat(units.unitEnded()).isDone();
+        assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test

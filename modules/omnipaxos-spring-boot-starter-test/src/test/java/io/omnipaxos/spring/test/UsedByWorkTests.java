@@ -69,6 +69,20 @@ class UsedByWorkTests {
     }
 
     @Test
+    void aCallFromAPoolWaitsForASlowStart() {
+        client.connectAfter(proceed);
+        CompletableFuture<Void> elected = inBackground(leadership::elect);
+        await().until(() -> !EVENTS.isEmpty());
+        CompletableFuture<Void> call = inBackground(() -> export.run(proceed));
+
+        await().during(Duration.ofMillis(1200)).until(() -> !EVENTS.contains("began"));
+        proceed.complete(null);
+        CompletableFuture.allOf(elected, call).join();
+
+        assertThat(EVENTS).containsSubsequence("connected", "began");
+    }
+
+    @Test
     void aHandoverClosesThemAfterTheWorkAndCallsOtherCallbacksAtOnce() {
         beginWork();
         CompletableFuture<Boolean> resigned = leadership.resign();

@@ -52,6 +52,10 @@ public final class PreparedBeans {
             this.callbacksAreOnTheirWay = callbacksAreOnTheirWay;
         }
 
+        public boolean isUsedByWork() {
+            return usedByWork;
+        }
+
         public String callbacks() {
             return callbacks;
         }
@@ -95,7 +99,12 @@ public final class PreparedBeans {
     PreparedBeans() {}
 
     public void add(Bean bean) {
-        beans.add(bean);
+        // First, because a call waits longer for such a bean.
+        if (bean.usedByWork) {
+            beans.add(0, bean);
+        } else {
+            beans.add(bean);
+        }
     }
 
     public void remove(Object bean) {

@@ -222,6 +222,12 @@ public final class LeaderTask {
         }
         if (failure != null && ended.units.wasInterruptedAfterUnit()) {
             warnOfInterruptedStep(failure);
+        } else if (ended.units.hasHeldTransaction() && !warnedOfInterruptedStep) {
+            warnedOfInterruptedStep = true;
+            LOGGER.warn(
+                    "A handover stopped the workers of leader task {} before their next transaction. If a worker removes its message from"
+                            + " a queue before that transaction, the message can be lost. Put both steps into one @LeaderOnly method",
+                    id);
         }
         ended.begun.complete(null);
         ended.endedOrStuck.complete(null);
@@ -240,7 +246,8 @@ public final class LeaderTask {
             LOGGER.warn(
                     "A handover interrupted leader task {} in the step after a unit of work. If that step completes the unit, as an"
                             + " acknowledgement does, the successor repeats the work. Check Thread.currentThread().isInterrupted() before each"
-                            + " message, or put the unit and that step into one @LeaderOnly method",
+                            + " message, or put the unit and that step into one @LeaderOnly method. If the step is a cleanup, begin it"
+                            + " with Thread.interrupted()",
                     id);
         }
     }

@@ -5,7 +5,7 @@ import java.security.ProtectionDomain;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread of a leader task. In a handover, {@link #isInterrupted()} returns true to the task's loop before the thread is interrupted.
+ * The thread of a leader task. In a handover, a pending interrupt arrives when the task's loop calls {@link #isInterrupted()}.
  * Clients and channels call that method too, and must complete their work, so this applies only to code in the task's own jar or directory.
  */
 public final class TaskThread extends Thread {
@@ -30,10 +30,11 @@ public final class TaskThread extends Thread {
     @Override
     public boolean isInterrupted() {
         WorkUnits units = equals(currentThread()) ? WorkUnits.current() : null;
-        return super.isInterrupted()
-                || (units != null
-                        && units.awaitsCheck()
-                        && CALLERS.getCallerClass().getProtectionDomain().equals(taskCode)
-                        && units.check());
+        if (units != null
+                && units.awaitsCheck()
+                && CALLERS.getCallerClass().getProtectionDomain().equals(taskCode)) {
+            units.check();
+        }
+        return super.isInterrupted();
     }
 }

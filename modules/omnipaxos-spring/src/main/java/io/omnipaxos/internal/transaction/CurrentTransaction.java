@@ -20,6 +20,12 @@ public final class CurrentTransaction {
         return SUPPORTED && TransactionSynchronizationManager.isActualTransactionActive();
     }
 
+    /** As {@link #isActive()}, and also with a propagation such as {@code SUPPORTS}, which keeps its connection too. */
+    public static boolean isInScope() {
+        return isActive()
+                || (SUPPORTED && TransactionSynchronizationManager.isSynchronizationActive() && hasResources());
+    }
+
     /** Returns whether the thread may hold a connection, as in a transaction or with an open entity manager. */
     public static boolean hasResources() {
         return SUPPORTED && !TransactionSynchronizationManager.getResourceMap().isEmpty();

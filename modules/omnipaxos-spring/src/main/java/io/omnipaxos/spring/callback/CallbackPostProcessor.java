@@ -9,7 +9,9 @@ import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.TestOverrides;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -110,10 +112,24 @@ public final class CallbackPostProcessor
             if (callback.kind() == CallbackKind.TASK) {
                 ofLeadership
                         .tasks()
-                        .declare(callback, beanFactory().getBean(LeaderTasks.class), CallFencing.of(beanFactory()));
+                        .declare(
+                                callback,
+                                beanFactory().getBean(LeaderTasks.class),
+                                CallFencing.of(beanFactory()),
+                                other -> addDependents(callback.beanName(), new HashSet<>())
+                                        .contains(other));
             }
         }
         ofLeadership.register(callbacks);
+    }
+
+    private Set<String> addDependents(String beanName, Set<String> known) {
+        for (String dependent : beanFactory().getDependentBeans(beanName)) {
+            if (known.add(dependent)) {
+                addDependents(dependent, known);
+            }
+        }
+        return known;
     }
 
     /**

@@ -11,11 +11,17 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Tenure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Connects the {@code @WhileLeader} methods of one leadership to the tasks that run them. Thread-safe. */
 final class CallbackTasks {
 
-    private record Declared(Callback method, LeaderTask task, LeaderTasks registry, CallFencing fencing) {}
+    private record Declared(
+            Callback method,
+            LeaderTask task,
+            LeaderTasks registry,
+            CallFencing fencing,
+            Predicate<String> dependents) {}
 
     private final String name;
 
@@ -27,14 +33,19 @@ final class CallbackTasks {
         this.name = name;
     }
 
-    /** Has no effect for another name of the same bean. */
-    synchronized void declare(Callback method, LeaderTasks registry, CallFencing fencing) {
+    /**
+     * Has no effect for another name of the same bean.
+     *
+     * @param dependents whether the bean with a given name depends on the task's bean
+     */
+    synchronized void declare(
+            Callback method, LeaderTasks registry, CallFencing fencing, Predicate<String> dependents) {
         if (of(method).isEmpty()) {
             if (method.execution().isPublisher()) {
                 AwaitedPublisher.enableContextPropagation();
             }
             String id = method.beanName() + "." + method.method().getName();
-            declared.add(new Declared(method, registry.declare(id, name), registry, fencing));
+            declared.add(new Declared(method, registry.declare(id, name), registry, fencing, dependents));
         }
     }
 
@@ -85,9 +96,14 @@ final class CallbackTasks {
         ofBean(bean).forEach(each -> CallbackQueue.continueAfter(each.task().unitEnded()));
     }
 
-    /** Returns whether a stopped task of a bean is still finishing its unit. */
-    boolean isFinishingUnit(Object bean) {
-        return ofBean(bean).stream().anyMatch(each -> !each.task().unitEnded().isDone());
+    /** Returns the callbacks whose bean, or one of its dependencies, has a task that is still finishing its unit. */
+    synchronized List<Callback> behindUnits(List<Callback> callbacks) {
+        return declared.stream()
+                .filter(each -> !each.task().unitEnded().isDone())
+                .flatMap(each -> callbacks.stream()
+                        .filter(callback -> each.method().isOf(callback.receiver())
+                                || each.dependents().test(callback.beanName())))
+                .toList();
     }
 
     /** Ends the tasks of a bean before it is destroyed. */

@@ -455,11 +455,9 @@ public final class LeadershipCallbacks implements LeadershipListener {
         }
     }
 
-    /** A callback that waits for a task of its bean delays only those that are declared with a higher order. */
+    /** A callback that waits for a task of its bean delays only those with a higher order, and those of dependent beans. */
     private void scheduleRevoked(List<Callback> due, Object fact) {
-        List<Callback> delayed = due.stream()
-                .filter(callback -> tasks.isFinishingUnit(callback.receiver()))
-                .toList();
+        List<Callback> delayed = tasks.behindUnits(due);
         due.stream()
                 .filter(callback -> !callback.usedByWork())
                 .sorted(Comparator.comparingInt(Callback::order).thenComparing(delayed::contains))

@@ -28,7 +28,7 @@ import org.springframework.web.context.request.RequestContextHolder;
 /**
  * An admitted call that waits for elected callbacks, and then runs. A job, a task, a runner, a request or a message waits until a callback
  * is overdue. Any other caller, and one with an open transaction, may hold what the callbacks need, so it waits only until they have run
- * for a second. Used by one thread at a time.
+ * for a second, unless the bean declares {@code usedByWork}. Used by one thread at a time.
  */
 final class PreparationWait {
 
@@ -71,7 +71,7 @@ final class PreparationWait {
         this.beans = beans;
         this.call = call;
         this.running = call.leadership().findFencingToken().equals(OptionalLong.of(call.token()));
-        this.waitsUntilOverdue = !CurrentTransaction.isActive()
+        this.waitsUntilOverdue = !CurrentTransaction.isInScope()
                 && (call.entryPoint()
                         || isRequestThread()
                         || preparations.isRunnerThread()
@@ -160,11 +160,12 @@ final class PreparationWait {
                     "the leadership ended before the @OnLeaderElected methods of its bean had returned", null);
         }
         long waited = System.nanoTime() - beganNanos;
+        boolean untilOverdue = waitsUntilOverdue || awaited.isUsedByWork();
         boolean waits = canWait
                 && switch (progress) {
                     case IDLE, OVERDUE -> false;
-                    case RUNNING -> waitsUntilOverdue || waited < SHORT_WAIT_NANOS;
-                    case SLOW -> waitsUntilOverdue;
+                    case RUNNING -> untilOverdue || waited < SHORT_WAIT_NANOS;
+                    case SLOW -> untilOverdue;
                 };
         if (!waits && progress != CallbackProgress.IDLE) {
             warn(awaited(), "runs before the end of");
@@ -175,10 +176,11 @@ final class PreparationWait {
     }
 
     private void warn(PreparedBeans.@Nullable Bean awaited, String what) {
-        if (awaited != null && awaited.isFirstWarning(what)) {
+        if (awaited != null && awaited.isFirstWarning(call.method() + what)) {
             LOGGER.warn(
                     "{} {} {}. If the call does not need that callback, move the callback into another bean. If it does, make the"
-                            + " callback faster, or make the call outside any transaction, from a request, a listener, a job or a task",
+                            + " callback faster, or make the call outside a transaction and a pool. To let every caller wait, give the"
+                            + " callback's bean an @OnLeaderRevoked(usedByWork = true) method",
                     call.method(),
                     what,
                     awaited.callbacks());
