@@ -17,6 +17,7 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
@@ -57,6 +58,12 @@ class CallbackConfiguration {
     @ConditionalOnMissingBean
     static LeaderTasks omniPaxosLeaderTasks() {
         return new LeaderTasks();
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    static TaskKeepAlive omniPaxosTaskKeepAlive(ApplicationContext context) {
+        return new TaskKeepAlive(context);
     }
 
     @Bean

@@ -181,6 +181,7 @@ class BeanTableTests {
                 "NamesConfiguration.omniPaxosPollerDrain",
                 "CallbackConfiguration.omniPaxosLeadershipCallbacks",
                 "CallbackConfiguration.omniPaxosLeaderTasks",
+                "CallbackConfiguration.omniPaxosTaskKeepAlive",
                 "CallbackConfiguration.omniPaxosOverdueCallbacks",
                 "CallbackConfiguration.omniPaxosPreparations",
                 "CallbackConfiguration.omniPaxosLeadershipScope",

@@ -1,12 +1,12 @@
 package io.omnipaxos.spring.scheduling;
 
-import io.omnipaxos.internal.concurrent.KeepAlive;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.internal.jobs.keys.KeyedOptions;
 import io.omnipaxos.internal.jobs.launch.KeyedCall;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
+import io.omnipaxos.internal.node.KeepAlive;
 import io.omnipaxos.internal.timers.KeyedJobSettings;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
@@ -47,13 +47,14 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
     private final ConfigurableApplicationContext context;
     private final Supplier<KeyedJobSettings> settings;
     private final Map<String, Declared> jobs = new ConcurrentHashMap<>();
-    private final KeepAlive keepAlive = new KeepAlive();
+    private final KeepAlive keepAlive;
     private volatile boolean running;
     private volatile boolean ready;
 
     public ContextKeyedJobs(ConfigurableApplicationContext context, Supplier<KeyedJobSettings> settings) {
         this.context = context;
         this.settings = settings;
+        this.keepAlive = new KeepAlive(context);
     }
 
     @Override
@@ -161,7 +162,7 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
                     && registering.compareAndSet(false, true)) {
                 try {
                     runner = register();
-                    keepAlive.start();
+                    keepAlive.start("keyed job " + name);
                 } finally {
                     registering.set(runner != null);
                 }

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.tasks;
 
-import io.omnipaxos.internal.concurrent.KeepAlive;
 import io.omnipaxos.internal.node.ComponentProblem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,12 +12,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.DisposableBean;
 
 /** The leader tasks of a node, including those of child contexts. Thread-safe. */
-public final class LeaderTasks implements ComponentProblem.Source, DisposableBean {
-
-    private final KeepAlive keepAlive = new KeepAlive();
+public final class LeaderTasks implements ComponentProblem.Source {
 
     private final Map<String, LeaderTask> tasks = new ConcurrentSkipListMap<>();
 
@@ -34,7 +30,6 @@ public final class LeaderTasks implements ComponentProblem.Source, DisposableBea
      * @param name empty for the cluster's leadership
      */
     public synchronized LeaderTask declare(String id, String name) {
-        keepAlive.start();
         for (int number = 1; ; number++) {
             String unique = number == 1 ? id : id + "-" + number;
             LeaderTask existing = tasks.get(unique);
@@ -95,10 +90,5 @@ public final class LeaderTasks implements ComponentProblem.Source, DisposableBea
     @Override
     public Stream<ComponentProblem> problems() {
         return status().stream().flatMap(task -> Stream.ofNullable(task.problem()));
-    }
-
-    @Override
-    public void destroy() {
-        keepAlive.close();
     }
 }
