@@ -54,6 +54,7 @@ import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.FixedRateTask;
 import org.springframework.scheduling.config.IntervalTask;
+import org.springframework.scheduling.config.OneTimeTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.Task;
@@ -64,6 +65,9 @@ import org.springframework.scheduling.config.TaskSchedulerRouter;
  * {@code scheduledtasks} endpoint and code that runs a task directly are unaffected.
  */
 public final class JobRegistrar extends ScheduledTaskRegistrar {
+
+    /** Applications write a longer period for work that each replica tries once when it starts. */
+    public static final Duration MAX_PERIOD = Duration.ofDays(366);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
@@ -134,7 +138,28 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         return schedule(task, () -> super.scheduleFixedDelayTask(task));
     }
 
+    @Override
+    public @Nullable ScheduledTask scheduleOneTimeTask(OneTimeTask task) {
+        warnOfStartupJob(task.getInitialDelayDuration());
+        return super.scheduleOneTimeTask(task);
+    }
+
+    /** With an endless initial delay, a method is meant to run only on request. */
+    private void warnOfStartupJob(Duration initialDelay) {
+        if (declaring.get() instanceof Declaration leaderOnly && initialDelay.compareTo(MAX_PERIOD) <= 0) {
+            LOGGER.warn(
+                    "The leader-only method {} is scheduled once after the start, or with a period of over a year. A rolling update"
+                            + " usually does not run it, because each node starts as a follower. To run it once per deployment, replace"
+                            + " @LeaderOnly with @RunOnce, and put the application's version into the id",
+                    leaderOnly.options().name());
+        }
+    }
+
     private @Nullable ScheduledTask schedule(Task task, Supplier<@Nullable ScheduledTask> registration) {
+        if (task instanceof IntervalTask periodic
+                && periodic.getIntervalDuration().compareTo(MAX_PERIOD) > 0) {
+            warnOfStartupJob(periodic.getInitialDelayDuration());
+        }
         Declarer declared = declaring.get();
         declaring.remove();
         Declarer declarer = declared == null ? pending.remove(task) : declared;

@@ -49,9 +49,6 @@ public final class ShedLockAdoption {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
-    /** Applications write a longer period for work that each replica tries once when it starts. */
-    private static final Duration MAX_PERIOD = Duration.ofDays(366);
-
     /** For the way from a timer to its lock, and for clocks that differ. */
     private static final long LOCK_MARGIN_MILLIS = 2000;
 
@@ -137,7 +134,8 @@ public final class ShedLockAdoption {
                     "this node keeps no run records. Check omnipaxos.enabled and omnipaxos.scheduling.record-runs");
             return null;
         }
-        if (task instanceof IntervalTask period && period.getIntervalDuration().compareTo(MAX_PERIOD) > 0) {
+        if (task instanceof IntervalTask period
+                && period.getIntervalDuration().compareTo(JobRegistrar.MAX_PERIOD) > 0) {
             explain(method.label(), "with a period of over a year, it runs once on each replica that starts");
             return null;
         }

@@ -1,0 +1,118 @@
+package io.omnipaxos.spring.scheduling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.RunOnce;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** Scheduled methods that are meant to run once after each deployment. */
+@ExtendWith(OutputCaptureExtension.class)
+class StartupJobTests {
+
+    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+
+    private final ApplicationContextRunner replica = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(OmniPaxosAutoConfiguration.class))
+            .withPropertyValues("omnipaxos.mode=database")
+            .withBean(DataSource.class, () -> new DriverManagerDataSource(url))
+            .withUserConfiguration(Scheduling.class);
+
+    @Test
+    void eachLeaderOnlyFormGetsOneWarning(CapturedOutput output) {
+        replica.withBean("recovery", Recovery.class)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(warnings(output))
+                .satisfiesExactlyInAnyOrder(
+                        line -> assertThat(line).contains("recovery.oneTime"),
+                        line -> assertThat(line).contains("recovery.endlessDelay"),
+                        line -> assertThat(line).contains("recovery.configuredRate"));
+    }
+
+    @Test
+    void otherSchedulesGetNone(CapturedOutput output) {
+        replica.withBean(Others.class).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(warnings(output)).isEmpty();
+    }
+
+    @Test
+    void theAdvisedFormRunsOnAFollowerOfTheNextVersion() {
+        ApplicationContextRunner advised = replica.withBean(Advised.class);
+
+        advised.withPropertyValues("app.version=1").run(old -> {
+            await().until(() -> old.getBean(Leadership.class).isLeader()
+                    && old.getBean(Advised.class).runs() == 1);
+
+            advised.withPropertyValues("app.version=2", "omnipaxos.participate=false")
+                    .run(next -> await().until(() -> next.getBean(Advised.class).runs() == 1));
+        });
+    }
+
+    private static Stream<String> warnings(CapturedOutput output) {
+        return output.getAll().lines().filter(line -> line.contains("WARN") && line.contains("@RunOnce"));
+    }
+
+    @EnableScheduling
+    static class Scheduling {}
+
+    static class Recovery {
+
+        @LeaderOnly
+        @Scheduled(initialDelay = 2000)
+        void oneTime() {}
+
+        @LeaderOnly
+        @Scheduled(initialDelay = 2000, fixedDelay = Long.MAX_VALUE)
+        void endlessDelay() {}
+
+        @LeaderOnly
+        @Scheduled(fixedRateString = "${recovery.rate:P9999D}")
+        void configuredRate() {}
+    }
+
+    static class Others {
+
+        @Scheduled(initialDelay = 2000)
+        void onEachNode() {}
+
+        @LeaderOnly
+        @Scheduled(fixedDelayString = "P365D")
+        void yearly() {}
+
+        @LeaderOnly
+        @Scheduled(initialDelayString = "P9999D", fixedDelay = Long.MAX_VALUE)
+        void onlyOnRequest() {}
+    }
+
+    static class Advised {
+
+        private final AtomicInteger runs = new AtomicInteger();
+
+        @RunOnce("recover-${app.version}")
+        @Scheduled(initialDelay = 1)
+        void recover() {
+            runs.incrementAndGet();
+        }
+
+        int runs() {
+            return runs.get();
+        }
+    }
+}
