@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.effect.Membership;
 import io.omnipaxos.internal.members.DerivedProperties;
 import io.omnipaxos.internal.members.PodStorage;
 import io.omnipaxos.node.NodeSettings;
@@ -65,8 +66,24 @@ final class PropertiesStorage {
             Storage storage =
                     pod == null ? FileStorage.open(files) : pod.open(directory, () -> FileStorage.open(files));
             cluster.checkOwner(directory, node.clusterId());
+            if (node.configuration().nodes().size() == 1 && !PeerAddressChecks.hasPeers(connectionDetails)) {
+                warnOfStoredPeers(node.pid(), storage.state().membership(), directory);
+            }
             return storage;
         };
+    }
+
+    /** The stored membership holds, because a member whose settings are missing must not lead beside its cluster. */
+    private static void warnOfStoredPeers(long pid, @Nullable Membership stored, Path directory) {
+        if (stored != null && !stored.configuration().peersOf(pid).isEmpty()) {
+            LOGGER.warn(
+                    "Node {} has no peers configured, but its files in {} belong to a cluster of the nodes {}, so it does not lead"
+                            + " alone. If it is a member, set omnipaxos.peers, and keep the files. If that cluster was only a trial and has"
+                            + " stopped, set omnipaxos.storage.directory to a new directory to start alone with empty state",
+                    pid,
+                    directory,
+                    stored.configuration().nodes());
+        }
     }
 
     private static void refuse(Path directory, URI peer) {
