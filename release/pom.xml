@@ -57,6 +57,7 @@
                     <systemPropertyVariables>
                         <compiler.version>${maven-compiler-plugin.version}</compiler.version>
                         <local.repository>${settings.localRepository}</local.repository>
+                        <spring-boot.version>${spring-boot.version}</spring-boot.version>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

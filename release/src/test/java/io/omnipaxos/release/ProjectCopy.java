@@ -21,7 +21,7 @@ record ProjectCopy(Path root) {
         return new ProjectCopy(directory);
     }
 
-    private static void copy(Path source, Path target) throws IOException {
+    static void copy(Path source, Path target) throws IOException {
         if (!Files.isDirectory(source)) {
             Files.copy(source, target, StandardCopyOption.COPY_ATTRIBUTES);
             return;

@@ -39,6 +39,7 @@ class StageCoverageTests {
                 "usual; sample-app []",
                 "faults; fault-suite [gate, long]",
                 "core; omnipaxos-core [share]",
+                "first-steps; release [first-steps, long]",
                 "more-boot; on-spring-boot-4.0 []"
             })
     void aMissingStageIsDetected(String name, String lost) {
