@@ -101,7 +101,6 @@ class QueuedCallbackTests {
 
         assertThat(task.status().state()).isEqualTo(State.STANDBY);
         assertThat(events).containsExactly("+1");
-        tasks.destroy();
     }
 
     private void suspend(CallbackQueue queue, LeaderTask task) {
