@@ -211,13 +211,14 @@ public final class LocalLeadership implements Leadership {
     }
 
     /** The revoke timeout begins again after each wait of the callbacks for running work. */
+    @SuppressWarnings("ReferenceEquality")
     private void limitCallbacks(Started current, Handover running, Duration remaining) {
         LeadershipContext context = current.context();
         CompletableFuture<?> awaited = current.callbacks().awaitedWork();
         boolean waits = !awaited.isDone();
         Duration step = waits || remaining.compareTo(StoppableCall.TICK) > 0 ? StoppableCall.TICK : remaining;
         context.limit(running.callbacksReturned.copy(), step, () -> {
-            if (waits || !awaited.equals(current.callbacks().awaitedWork())) {
+            if (waits || awaited != current.callbacks().awaitedWork()) {
                 limitCallbacks(current, running, context.settings().revokeTimeout());
             } else if (!step.equals(remaining)) {
                 limitCallbacks(current, running, remaining.minus(step));

@@ -28,13 +28,6 @@ public final class AwaitedPublisher {
     /** Bounds the wait for a cancellation, whose own handlers may begin a unit of work. */
     private static final long CANCELLATION_MILLIS = 100;
 
-    /** Reactor would log an error for each worker that a handover has stopped. */
-    private static final Consumer<Throwable> DROPPED_ERRORS = failure -> {
-        if (!(failure instanceof AsyncUnits.TaskCancelledException)) {
-            Operators.onErrorDropped(failure, Context.empty());
-        }
-    };
-
     private AwaitedPublisher() {}
 
     /** Without this, an operator that runs on another thread would write without a token. */
@@ -90,7 +83,7 @@ public final class AwaitedPublisher {
             WorkContext work = WorkContext.current();
             subscription.update(Flux.from(source.apply(work))
                     .contextWrite(context -> context.put(WorkContextAccessor.KEY, work)
-                            .put("reactor.onErrorDropped.local", DROPPED_ERRORS))
+                            .put("reactor.onErrorDropped.local", (Consumer<Throwable>) AwaitedPublisher::dropError))
                     .subscribe(value -> {}, outcome::complete, () -> outcome.complete(null)));
             failure = outcome.get();
         } finally {
@@ -98,6 +91,13 @@ public final class AwaitedPublisher {
         }
         if (failure != null) {
             throw failure;
+        }
+    }
+
+    /** Reactor would log an error for each worker that a handover has stopped. */
+    private static void dropError(Throwable failure) {
+        if (!(failure instanceof AsyncUnits.TaskCancelledException)) {
+            Operators.onErrorDropped(failure, Context.empty());
         }
     }
 }

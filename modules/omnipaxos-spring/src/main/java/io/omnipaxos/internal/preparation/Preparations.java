@@ -36,7 +36,7 @@ public final class Preparations
                 : new Preparations();
     }
 
-    /** @param leadership empty for that of the cluster */
+    /** Returns the beans of a name, or of the cluster's leadership for an empty one. */
     public PreparedBeans get(String leadership) {
         return leaderships.computeIfAbsent(leadership, name -> new PreparedBeans());
     }

@@ -26,7 +26,7 @@ public final class UndeclaredResources {
 
     UndeclaredResources() {}
 
-    /** @param hasStarted whether the resource has been started for a token */
+    /** Adds a resource, with a test of whether it has been started for a token. */
     public void add(String description, LongPredicate hasStarted) {
         resources.put(description, hasStarted);
     }
