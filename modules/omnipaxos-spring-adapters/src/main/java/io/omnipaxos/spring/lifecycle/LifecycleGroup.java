@@ -103,7 +103,7 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
         return new UsedByWork(name);
     }
 
-    private final class UsedByWork implements LibraryCallbacks {
+    final class UsedByWork implements LibraryCallbacks {
 
         private final String name;
 

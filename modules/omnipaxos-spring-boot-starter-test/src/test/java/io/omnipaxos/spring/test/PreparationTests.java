@@ -84,7 +84,8 @@ class PreparationTests {
 
         CompletableFuture<Boolean> request = waitingRequest(() -> {
             TransactionSynchronizationManager.setActualTransactionActive(true);
-            return invoices.issueNamed() || invoices.issueNamed();
+            invoices.issueNamed();
+            return invoices.issueNamed();
         });
 
         assertThat(request.join()).as("the bean was loaded").isFalse();
