@@ -152,8 +152,8 @@ enum Mutation {
             "        parts.gate().release("),
     RELEASED_WITHOUT_DRAINING(
             "internal/tenure/LocalLeadership",
-            "CompletableFuture.allOf(returned, begun.drained,",
-            "CompletableFuture.allOf(returned,"),
+            "CompletableFuture.allOf(begun.callbacksReturned, begun.drained,",
+            "CompletableFuture.allOf(begun.callbacksReturned,"),
     LEASE_KEPT_OVER_THE_END_OF_A_CONFIGURATION("replica/OwnLeadership", "            current.close(reason);\n", ""),
     LEADERSHIP_GRANTED_BEFORE_ITS_ENTRY_IS_APPLIED(
             "replica/LeadershipState", " && appliedIndex >= leadershipIndex) {", ") {"),
