@@ -156,6 +156,7 @@ final class PreparationWait {
             return false;
         }
         if (lease != LeaseState.HELD) {
+            warn(awaited, "does not run, because this node lost its lease while the call waited for");
             throw new NotLeaderException(
                     "the leadership ended before the @OnLeaderElected methods of its bean had returned", null);
         }
