@@ -23,15 +23,15 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>The task starts after the {@link OnLeaderElected} methods of its own bean. It is leader-only work, so it has the fencing token.
  * Its thread is interrupted when the leadership ends or is suspended. In a handover, it first finishes its open transaction or
- * leader-only call. The successor waits for the method to return, up to the drain timeout. A process never starts the task again before its previous call has returned.
+ * leader-only call. The successor waits for the method to return, up to the drain timeout. A process never starts the task again
+ * before its previous call has returned.
  *
  * <p>If the method returns or throws while this node leads, it is restarted after a delay that doubles from half a second to ten
  * seconds. A task that keeps failing or ignores its interrupt is reported in the health details, the meters and the endpoint.
  *
  * <p>The method may be a suspending function, or return a {@code Flow}, a {@code Flux} or a {@code Mono}. Such a task is cancelled
- * instead of interrupted. A coroutine runs on
- * {@code Dispatchers.IO}, and counts as running until it has completed. A {@code Flux} or a {@code Mono} counts as stopped as soon as it
- * is cancelled.
+ * instead of interrupted. A coroutine runs on {@code Dispatchers.IO}, and counts as running until it has completed. A {@code Flux} or a
+ * {@code Mono} counts as stopped as soon as it is cancelled.
  *
  * <p>Any other method must return {@code void}. It must belong to a singleton, and may take a {@link io.omnipaxos.leadership.Leadership} and a
  * {@link io.omnipaxos.leadership.Tenure}, in any order. It cannot be transactional: give each unit of work its own transaction.

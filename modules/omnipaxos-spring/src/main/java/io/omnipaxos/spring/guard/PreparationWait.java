@@ -7,13 +7,16 @@ import io.omnipaxos.internal.concurrent.RequestThreads;
 import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.preparation.PreparedBeans;
 import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.CallbackProgress;
 import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.LeaderOnly;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -88,6 +91,7 @@ final class PreparationWait {
      *
      * @throws NotLeaderException if the lease is lost, or too many requests are waiting
      */
+    @SuppressWarnings("try")
     boolean await() {
         RequestThreads.Request sharedWithPeers = RequestThreads.current();
         boolean request = isRequestThread();
@@ -95,14 +99,14 @@ final class PreparationWait {
                 || (request && !preparations.beginRequestWait());
         boolean eventLoop = EventLoops.isCurrent();
         beans.beginWait();
-        try {
+        try (Admission protection = preparations.isRunnerThread() ? extendLease() : null) {
             // A transaction may already have made changes, so its call is never turned away.
             while (!isOver(!eventLoop && (!excess || waitsUntilOverdue))) {
                 if (excess) {
                     warn(awaited(), "was treated as on a follower, because most web threads already wait for");
                     throw new NotLeaderException("too many requests wait for the @OnLeaderElected methods", null);
                 }
-                if (Thread.currentThread().isInterrupted()) {
+                if (Thread.currentThread().isInterrupted() && lease() == LeaseState.HELD) {
                     return false;
                 }
                 LockSupport.parkNanos(POLL_NANOS);
@@ -114,6 +118,24 @@ final class PreparationWait {
                 preparations.endRequestWait();
             }
         }
+    }
+
+    /**
+     * No successor would repeat a runner, so its wait counts as work that depends on the token, which outlasts a short pause. That needs
+     * an admission of its own, because the runner itself may never return.
+     */
+    private @Nullable Admission extendLease() {
+        try {
+            Admission admission = QuietChecks.get(call.leadership()::admit);
+            Optional.ofNullable(AdmittedWork.of(admission)).ifPresent(AdmittedWork::dependOnToken);
+            return admission;
+        } catch (NotLeaderException ending) {
+            return null;
+        }
+    }
+
+    private LeaseState lease() {
+        return running ? LeaseState.HELD : call.leadership().leaseState(call.token());
     }
 
     /** As {@link #await}, without a thread. Ends early if the result is cancelled. */
@@ -148,9 +170,10 @@ final class PreparationWait {
         }
         CallbackProgress progress =
                 awaited.progress(call.callbacks(), call.token(), QuietChecks.isLeader(call.leadership()));
-        LeaseState lease = running ? LeaseState.HELD : call.leadership().leaseState(call.token());
+        LeaseState lease = lease();
         if (lease == LeaseState.SUSPENDED
                 && canWait
+                && !Thread.currentThread().isInterrupted()
                 && ++suspendedPolls < MAX_SUSPENDED_POLLS
                 && !ClusterWaits.mustAbort()) {
             return false;

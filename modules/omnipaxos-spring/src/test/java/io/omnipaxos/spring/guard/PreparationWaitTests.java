@@ -3,15 +3,19 @@ package io.omnipaxos.spring.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.preparation.PreparedBeans;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.CallbackProgress;
 import io.omnipaxos.internal.token.WorkMonitor;
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.leadership.WorkContext;
 import org.junit.jupiter.api.Test;
 
 /** The lease lapses while a runner waits for a slow callback. */
@@ -41,6 +45,35 @@ class PreparationWaitTests {
         when(leadership.leaseState(TOKEN)).thenReturn(LeaseState.SUSPENDED, LeaseState.ENDED);
 
         assertThatThrownBy(runner()::await).isInstanceOf(NotLeaderException.class);
+    }
+
+    @Test
+    void theWaitOfARunnerDependsOnTheTokenUntilItEnds() {
+        AdmittedWork work = mock();
+        Admission admission = mock();
+        when(admission.bind()).thenAnswer(call -> new WorkContext.Key<AdmittedWork>().bind(work));
+        when(leadership.admit()).thenReturn(admission);
+        when(leadership.leaseState(TOKEN)).thenAnswer(poll -> {
+            beans.prepared(this, TOKEN);
+            return LeaseState.HELD;
+        });
+        preparations.onApplicationEvent(mock());
+
+        assertThat(runner().await()).isTrue();
+
+        verify(work).dependOnToken();
+        verify(admission).close();
+    }
+
+    @Test
+    void anInterruptAtTheLossOfTheLeaseGivesTheResultOfAFollower() {
+        when(leadership.leaseState(TOKEN)).thenReturn(LeaseState.SUSPENDED);
+        PreparationWait wait = runner();
+
+        Thread.currentThread().interrupt();
+
+        assertThatThrownBy(wait::await).isInstanceOf(NotLeaderException.class);
+        assertThat(Thread.interrupted()).isTrue();
     }
 
     private PreparationWait runner() {
