@@ -268,6 +268,8 @@ public final class BystanderSimulation implements BystanderApplication.Shared {
                                 .allMatch(node -> node.holdsLock() && node.holdsName() && node.knowsLeader())
                         && victims.stream().allMatch(pid -> runsOf(pid).stream().allMatch(this::isUnharmed)));
         applications.forEach((pid, application) -> revocations.put(pid, application.revocations()));
+        // A run that had to survive this event may be a victim of the next one.
+        victims.forEach(pid -> runsOf(pid).forEach(run -> run.mustKeepToken = false));
         victims.clear();
         allowedStandstill = HANDOVER;
         handoverRequested = false;

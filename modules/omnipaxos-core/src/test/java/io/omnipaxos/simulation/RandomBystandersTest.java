@@ -21,6 +21,11 @@ class RandomBystandersTest {
                 .isPositive();
     }
 
+    @Test
+    void aRunThatHasSurvivedAFreezeMayEndWithTheLossOfItsQuorum() {
+        assertThat(new BystanderSimulation(798_854_492).run()).isPositive();
+    }
+
     /** Runs always overlap during a failback, and during a readmission. A disk stalls just before one of them. */
     @ParameterizedTest
     @ValueSource(longs = {77, 9, 170})
