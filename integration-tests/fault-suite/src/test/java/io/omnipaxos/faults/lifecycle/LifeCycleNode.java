@@ -58,11 +58,11 @@ class LifeCycleNode {
         System.out.println(PREFIX + ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()) + " " + event);
     }
 
-    /** Three seconds of work, in steps, so that a pause of the process does not count. */
+    /** Works for nearly the three seconds that a task's transaction has. It takes steps, so that a pause of the process does not count. */
     static void work(String kind) {
         report(kind + " began");
         try {
-            for (int step = 0; step < 30; step++) {
+            for (int step = 0; step < 28; step++) {
                 Thread.sleep(100);
             }
             report(kind + " finished");

@@ -60,7 +60,7 @@ public final class WorkUnits {
 
     private @Nullable Long cleanupBeganNanos;
 
-    /** The ticks since the stop was requested. */
+    /** The ticks since the stop was requested. The first one follows that request immediately. */
     private int ticks;
 
     /** The last tick at which no unit was open. */
@@ -336,7 +336,7 @@ public final class WorkUnits {
         long reserve = Math.min(CLEANUP_RESERVE.toMillis(), drainTimeout.toMillis() / 2);
         boolean late = ++ticks * StoppableCall.TICK.toMillis() > drainTimeout.toMillis() - reserve;
         boolean overdue = !open.isEmpty()
-                && ticks - openedTick >= LIMIT_TICKS
+                && ticks - openedTick > LIMIT_TICKS
                 && open.stream().noneMatch(this::hasDrainTimeout);
         boolean interrupts = state == State.DEFERRED && (late || overdue);
         if (interrupts) {

@@ -136,7 +136,7 @@ class WorkUnitsTest {
         WorkUnits.begin("loop", Kind.CALL, () -> false);
         units.interruptBetweenUnits();
 
-        tick(LIMIT_TICKS - 1);
+        tick(LIMIT_TICKS);
         assertThat(units.interruptBetweenUnits()).isFalse();
 
         tick(1);
@@ -149,7 +149,7 @@ class WorkUnitsTest {
         begin("second");
         units.interruptBetweenUnits();
 
-        tick(LIMIT_TICKS - 1);
+        tick(LIMIT_TICKS);
         assertThat(units.interruptBetweenUnits()).isFalse();
 
         assertThat(units.tick(DRAIN)).as("cut short").isTrue();
@@ -182,7 +182,7 @@ class WorkUnitsTest {
         begin("transaction");
         if (stoppedInUnit) {
             units.interruptBetweenUnits();
-            tick(LIMIT_TICKS - 1);
+            tick(LIMIT_TICKS);
         }
         WorkUnits.end("transaction");
         units.interruptBetweenUnits();
