@@ -316,6 +316,11 @@ public final class WorkUnits {
         return unitEnded.copy();
     }
 
+    /** Returns whether {@link #unitEnded} is complete, without creating a future that is retained until then. */
+    public boolean hasUnitEnded() {
+        return unitEnded.isDone();
+    }
+
     /** Returns whether the interrupt may have hit a step that completes a unit, such as an acknowledgement. */
     public synchronized boolean wasInterruptedAfterUnit() {
         return interruptedAfterUnit;

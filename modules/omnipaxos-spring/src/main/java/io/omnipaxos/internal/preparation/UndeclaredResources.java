@@ -38,7 +38,7 @@ public final class UndeclaredResources {
                 || failure instanceof NotLeaderException
                 || failure instanceof InterruptedException
                 || failure instanceof CancellationException
-                || (task != null && task.unitEnded().isDone())) {
+                || (task != null && task.hasUnitEnded())) {
             return;
         }
         boolean handover = QuietChecks.isHandingOver(leadership);
