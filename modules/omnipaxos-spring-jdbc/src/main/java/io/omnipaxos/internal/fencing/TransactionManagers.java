@@ -4,36 +4,31 @@ import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.FencedMethod;
+import io.omnipaxos.internal.transaction.DeclaredTransactions;
+import io.omnipaxos.internal.transaction.DeclaredTransactions.Declared;
 import io.omnipaxos.spring.StartupFault;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.NoSuchBeanDefinitionException;
-import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.ReactiveTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
-import org.springframework.transaction.annotation.TransactionManagementConfigurer;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.interceptor.TransactionAttributeSource;
-import org.springframework.util.StringUtils;
 
 /** The transaction managers of a context, and whether they can fence its methods. Thread-safe. */
 final class TransactionManagers {
@@ -47,7 +42,7 @@ final class TransactionManagers {
     private final FencingSettings settings;
     private final ConfigurableListableBeanFactory beans;
     private final BooleanSupplier initialization;
-    private final TransactionAttributeSource attributes = new AnnotationTransactionAttributeSource(false);
+    private final DeclaredTransactions transactions;
     private final Map<FencedDatabase, Optional<SQLException>> checked = new ConcurrentHashMap<>();
 
     /** For methods without a transaction of their own, the database of the default manager, unless it depends on the caller. */
@@ -60,6 +55,7 @@ final class TransactionManagers {
         this.settings = settings;
         this.beans = beans;
         this.initialization = initialization;
+        this.transactions = new DeclaredTransactions(beans);
     }
 
     /** Raises the row for a method that has no transaction yet, so that what it reads until then is current. */
@@ -99,26 +95,24 @@ final class TransactionManagers {
 
     /** Whether an explicit rule, such as {@code noRollbackFor}, commits the method's transaction after this exception. */
     boolean commitsDespite(FencedMethod method, Throwable failure) {
-        return transaction(method) instanceof RuleBasedTransactionAttribute attribute
-                && !attribute.rollbackOn(failure)
-                && attribute.getRollbackRules().stream()
-                        .anyMatch(rule -> rule instanceof NoRollbackRuleAttribute && rule.getDepth(failure) >= 0);
+        return declared(method)
+                .anyMatch(each -> each.attribute() instanceof RuleBasedTransactionAttribute attribute
+                        && !attribute.rollbackOn(failure)
+                        && attribute.getRollbackRules().stream()
+                                .anyMatch(rule ->
+                                        rule instanceof NoRollbackRuleAttribute && rule.getDepth(failure) >= 0));
     }
 
-    /** Returns null unless the method always runs in a transaction. */
+    /** Returns null unless an annotation or option always gives the method a transaction. */
     private @Nullable TransactionAttribute transaction(FencedMethod method) {
         if (method.keyedJob() != null) {
             return method.isTransactionalHandler() ? new DefaultTransactionAttribute() : null;
         }
-        TransactionAttribute attribute = attributes.getTransactionAttribute(method.method(), method.type());
-        return switch (attribute == null
-                ? TransactionDefinition.PROPAGATION_NEVER
-                : attribute.getPropagationBehavior()) {
-            case TransactionDefinition.PROPAGATION_NEVER,
-                    TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
-                    TransactionDefinition.PROPAGATION_SUPPORTS -> null;
-            default -> attribute;
-        };
+        return transactions.annotated(method.type(), method.method());
+    }
+
+    private Stream<Declared> declared(FencedMethod method) {
+        return method.keyedJob() != null ? Stream.empty() : transactions.all(method.type(), method.method()).stream();
     }
 
     /** Waits until migrations have run, and returns whether this node can run guarded methods at all. */
@@ -166,7 +160,7 @@ final class TransactionManagers {
         if (fenceable == 0) {
             return isRequired ? cannotFence(method, "there is no JDBC or JPA transaction manager") : List.of();
         }
-        TransactionManager manager = managerOf(method, attribute);
+        TransactionManager manager = managerOf(method);
         FencedDatabase database =
                 manager == null ? null : database(manager.getClass().getSimpleName(), manager);
         if (database == null) {
@@ -236,29 +230,7 @@ final class TransactionManagers {
 
     @Nullable
     TransactionManager managerOf(FencedMethod method) {
-        return managerOf(method, transaction(method));
-    }
-
-    /** Selects the manager as Spring's transaction interceptor does. Returns null if that would fail. */
-    private @Nullable TransactionManager managerOf(FencedMethod method, @Nullable TransactionAttribute attribute) {
-        String stated = attribute == null ? null : attribute.getQualifier();
-        String qualifier =
-                StringUtils.hasText(stated) ? stated : BeanFactoryAnnotationUtils.getQualifierValue(method.type());
-        if (StringUtils.hasText(qualifier)) {
-            try {
-                String resolved = Objects.requireNonNullElse(beans.resolveEmbeddedValue(qualifier), qualifier);
-                return BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TransactionManager.class, resolved);
-            } catch (NoSuchBeanDefinitionException unknown) {
-                if (StringUtils.hasText(stated)) {
-                    return null;
-                }
-            }
-        }
-        TransactionManagementConfigurer configurer =
-                beans.getBeanProvider(TransactionManagementConfigurer.class).getIfUnique();
-        return configurer != null
-                ? configurer.annotationDrivenTransactionManager()
-                : beans.getBeanProvider(TransactionManager.class).getIfUnique();
+        return transactions.manager(method.type(), declared(method).findFirst().orElse(null));
     }
 
     static boolean isRouting(@Nullable DataSource dataSource) {

@@ -48,6 +48,10 @@ public enum NonPublicMember {
     /** The container keeps its closed consumers, and has no public method that makes it create new ones. */
     JMS_CONSUMERS("consumers", "org.springframework.jms.listener.SimpleMessageListenerContainer"),
 
+    /** The manager that {@code <tx:annotation-driven>} names. */
+    TRANSACTION_MANAGER_NAME(
+            "getTransactionManagerBeanName()", "org.springframework.transaction.interceptor.TransactionAspectSupport"),
+
     /** What Spring gives to the application as the connection of its transaction. */
     HELD_CONNECTION("currentConnection", "org.springframework.jdbc.datasource.ConnectionHolder"),
 
