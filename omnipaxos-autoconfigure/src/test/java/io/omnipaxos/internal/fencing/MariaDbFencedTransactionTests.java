@@ -2,6 +2,7 @@ package io.omnipaxos.internal.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mysql.cj.jdbc.ConnectionImpl;
@@ -197,6 +198,46 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         assertThatExceptionOfType(ConcurrencyFailureException.class)
                 .isThrownBy(() -> loseDeadlockAndCommit(() ->
                         assertFails(() -> jdbc.batchUpdate("insert into counter values (1, 0)", "delete from item"))));
+    }
+
+    @Test
+    void snapshotConflictAfterAnotherFailureOfABatchIsNotHidden() {
+        assertThatExceptionOfType(ConcurrencyFailureException.class)
+                .isThrownBy(() -> failBatchUnderSnapshotIsolation(
+                        () -> outside.update("update stock set amount = 1 where id = 2")));
+
+        assertThat(amount()).isZero();
+    }
+
+    @Test
+    void singleFailureOfABatchIsNotTakenForASnapshotConflict() {
+        failBatchUnderSnapshotIsolation(() -> {});
+
+        assertThat(amount()).isOne();
+    }
+
+    private void failBatchUnderSnapshotIsolation(Runnable meanwhile) {
+        assumeFalse(
+                SERVER.query("show variables like 'innodb_snapshot_isolation'").isEmpty(),
+                "The server has no snapshot isolation");
+        SERVER.execute(
+                "create or replace table stock (id int primary key, amount int check (amount >= 0))",
+                "insert into stock values (1, 0), (2, 0), (3, 0)");
+        try (HikariDataSource source = new HikariDataSource()) {
+            source.setJdbcUrl(url() + "&sessionVariables=innodb_snapshot_isolation=ON");
+            JdbcTemplate own = new JdbcTemplate(source);
+            withJobs(
+                    source,
+                    job -> job.accept(() -> {
+                        own.queryForList("select * from stock");
+                        own.update("update counter set amount = 1");
+                        meanwhile.run();
+                        assertFails(() -> own.batchUpdate(
+                                "update stock set amount = ? where id = ?",
+                                List.of(new Object[] {-1, 1}, new Object[] {5, 2}, new Object[] {5, 3})));
+                        own.execute("truncate stock");
+                    }));
+        }
     }
 
     @Test

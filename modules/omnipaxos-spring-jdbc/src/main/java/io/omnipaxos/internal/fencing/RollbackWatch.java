@@ -7,6 +7,7 @@ import java.sql.SQLTransientConnectionException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.springframework.dao.ConcurrencyFailureException;
 
 /**
@@ -39,6 +40,7 @@ final class RollbackWatch {
     private volatile boolean sawLockTimeout;
     private volatile boolean sawFailedBatch;
     private volatile boolean sawFailedMixedBatch;
+    private volatile boolean sawBatchWithSeveralFailures;
 
     private RollbackWatch(ConnectionHooks hooks) {
         this.hooks = hooks;
@@ -60,8 +62,13 @@ final class RollbackWatch {
                 || OTHER_ROLLBACKS.contains(failure.getErrorCode())) {
             sawRollback = true;
         }
-        if (failure instanceof BatchUpdateException) {
+        if (failure instanceof BatchUpdateException batch) {
             sawFailedBatch = true;
+            int[] counts = batch.getUpdateCounts();
+            if (counts == null
+                    || IntStream.of(counts).filter(count -> count < 0).count() != 1) {
+                sawBatchWithSeveralFailures = true;
+            }
             if (!(source instanceof PreparedStatement)) {
                 sawFailedMixedBatch = true;
             }
@@ -81,7 +88,7 @@ final class RollbackWatch {
             return false;
         }
         boolean isRollback = sawRollback || !mayHaveCommitted() || timeoutMayHaveRolledBack(rows);
-        boolean isUnclear = !hooks.seesAllFailures() || sum(PROGRAMS) > 0 || mariaDbBatchMayHideDeadlock(rows);
+        boolean isUnclear = !hooks.seesAllFailures() || sum(PROGRAMS) > 0 || mariaDbBatchMayHideRollback(rows);
         // The savepoint comes last, because MariaDB's driver logs a warning if it is gone.
         if (!(isNewSession || isRollback || isUnclear) || releaseSavepoint(rows)) {
             return false;
@@ -126,11 +133,19 @@ final class RollbackWatch {
     /**
      * MariaDB's driver continues a batch after a deadlock and reports only the first failure, whereas MySQL's stops and reports it.
      * MariaDB counts the deadlocks on rows, for the whole server. One on a table can follow a failure only if the statements differ.
+     * It has no counter for the conflicts of snapshot isolation, so each further failure of the batch may be one.
      */
-    private boolean mariaDbBatchMayHideDeadlock(JdbcRows rows) throws SQLException {
+    private boolean mariaDbBatchMayHideRollback(JdbcRows rows) throws SQLException {
         return sawFailedBatch
                 && !rows.connection().getMetaData().getDriverName().startsWith("MySQL")
-                && (sawFailedMixedBatch || counters.getOrDefault("Innodb_deadlocks", 1L) > 0);
+                && (sawFailedMixedBatch
+                        || counters.getOrDefault("Innodb_deadlocks", 1L) > 0
+                        || (sawBatchWithSeveralFailures && hasSnapshotIsolation(rows)));
+    }
+
+    private static boolean hasSnapshotIsolation(JdbcRows rows) throws SQLException {
+        return rows.query("SHOW SESSION VARIABLES LIKE 'innodb_snapshot_isolation'", row -> row.getString(2))
+                .contains("ON");
     }
 
     private long sum(String names) {
