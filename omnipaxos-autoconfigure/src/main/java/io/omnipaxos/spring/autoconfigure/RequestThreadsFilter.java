@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.internal.concurrent.RequestThreads;
+import io.omnipaxos.internal.concurrent.VirtualThreads;
 import io.omnipaxos.internal.preparation.WebThreads;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.node.NodeStatus;
@@ -37,7 +38,7 @@ final class RequestThreadsFilter implements Filter {
     @SuppressWarnings("try")
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        boolean counts = !WebThreads.isVirtual() && RequestThreads.current() == null;
+        boolean counts = !VirtualThreads.isCurrent() && RequestThreads.current() == null;
         try (RequestThreads.Request entered = counts ? threads.obtain().enter() : null) {
             chain.doFilter(request, response);
         }

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -402,7 +403,7 @@ class ExactlyOnceTests {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ImportAutoConfiguration(OmniPaxosAutoConfiguration.class)
+    @ImportAutoConfiguration({OmniPaxosAutoConfiguration.class, TaskSchedulingAutoConfiguration.class})
     @Import({Applications.Transactions.class, Jobs.class, Work.class})
     @EnableScheduling
     @EnableResilientMethods(proxyTargetClass = true)

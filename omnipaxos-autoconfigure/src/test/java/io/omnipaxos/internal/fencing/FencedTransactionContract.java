@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.omnipaxos.fixtures.TestThreads;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LockLostException;
 import io.omnipaxos.spring.StaleTokenException;
@@ -13,7 +14,9 @@ import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.jdbc.FencingToken;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -45,9 +49,13 @@ import org.springframework.transaction.support.TransactionTemplate;
  * former holder's method waits. The pool has auto-commit off.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(TestThreads.class)
 abstract class FencedTransactionContract {
 
     static final int POOL_SIZE = 4;
+
+    /** The threads of {@link #elsewhere}. The JVM does not list virtual ones. */
+    static final Queue<Thread> THREADS = new ConcurrentLinkedQueue<>();
 
     final FakeLeadership leadership = new FakeLeadership();
     final AtomicLong tokens = new AtomicLong();
@@ -399,7 +407,7 @@ abstract class FencedTransactionContract {
     }
 
     static CompletableFuture<Void> elsewhere(Runnable task) {
-        return CompletableFuture.runAsync(task, command -> new Thread(command).start())
+        return CompletableFuture.runAsync(task, command -> THREADS.add(TestThreads.start(command)))
                 .orTimeout(40, TimeUnit.SECONDS);
     }
 

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.fixtures.TestThreads;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.WorkContext;
@@ -56,6 +57,7 @@ import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -159,6 +161,14 @@ abstract class RunOutcomeContract {
         assertRun("bill", INTERRUPTED, SUCCEEDED);
         assertThat(invoices()).containsExactly("first");
         assertThat(script.calls).isEqualTo(2);
+    }
+
+    @Test
+    void runUsesTheConfiguredKindOfThread() {
+        script.steps.add(() -> assertThat(Thread.currentThread().toString().startsWith("VirtualThread"))
+                .isEqualTo(TestThreads.VIRTUAL));
+
+        assertRun("bill", SUCCEEDED);
     }
 
     @Test
@@ -719,7 +729,7 @@ abstract class RunOutcomeContract {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ImportAutoConfiguration(OmniPaxosAutoConfiguration.class)
+    @ImportAutoConfiguration({OmniPaxosAutoConfiguration.class, TaskSchedulingAutoConfiguration.class})
     @Import({Jobs.class, Work.class})
     @EnableTransactionManagement(proxyTargetClass = true, order = 0)
     @EnableScheduling

@@ -132,18 +132,28 @@ final class FencedDatabase {
     }
 
     /** Returns the entry through which the transaction on a connection is aborted. */
-    OpenTransactions.Entry abortable(Connection connection, SessionTags tags, FencingSettings settings) {
+    OpenTransactions.Entry abortable(Connection connection, Supplier<@Nullable Runnable> cancelRequest) {
         // An abort would make the proxy take a connection that is never returned.
         BooleanSupplier isConnected = () -> !isLazy || hasTarget(connection);
         return openTransactions.entry(isConnected, () -> {
-            String tag = tags.anyName();
-            // On this thread, a router does not select the server or user of the transaction.
-            Supplier<Connection> connector = tag == null || isPlain ? null : Aborts.connector(connection);
+            Runnable request = cancelRequest.get();
             Aborts.abort(connection);
-            if (tag != null) {
-                endSession(tag, connector, settings);
+            if (request != null) {
+                request.run();
             }
         });
+    }
+
+    /** Returns what ends a running statement even after its connection has been closed, or null if nothing can. */
+    @Nullable
+    Runnable cancelRequest(Connection connection, SessionTags tags, @Nullable FencingSettings settings) {
+        String tag = tags.anyName();
+        if (tag == null || settings == null) {
+            return Aborts.postgresCancellation(connection);
+        }
+        // On another thread, a router does not select the server or user of the transaction.
+        Supplier<Connection> connector = isPlain ? null : Aborts.connector(connection);
+        return () -> endSession(tag, connector, settings);
     }
 
     /** Only the text of a lazy proxy shows whether it has taken a connection. */
@@ -340,10 +350,16 @@ final class FencedDatabase {
     }
 
     private void cleanUp(Grant grant, Statements<Boolean> deletions) {
+        // On a virtual thread, the interrupt status would close a connection of the pool.
+        boolean interrupted = Thread.interrupted();
         try {
             execute(grant.settings, null, mayHoldConnection(), CLEAN_UP_SECONDS, deletions);
         } catch (SQLException | RuntimeException failure) {
             LOGGER.debug("Fencing rows of '{}' will be deleted later", grant.resource, failure);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

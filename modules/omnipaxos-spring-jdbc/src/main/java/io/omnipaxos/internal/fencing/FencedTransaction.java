@@ -1,16 +1,19 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.concurrent.VirtualThreads;
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.fencing.FencedDatabase.Fence;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.JobRun;
+import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.slots.HeldSlot;
 import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.internal.transaction.OwnCallback;
 import io.omnipaxos.leadership.LeaseState;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -42,6 +45,9 @@ final class FencedTransaction {
     private RowAddresses addresses = RowAddresses.NONE;
     private OpenTransactions.@Nullable Entry abortable;
     private boolean isCommitting;
+
+    /** Exists only on a virtual thread. The thread of an abort reads it too. */
+    private volatile @Nullable StatementCancellation cancellation;
 
     /** The grant whose method this transaction surrounds, once the method has returned its result. */
     private @Nullable Grant returned;
@@ -128,11 +134,16 @@ final class FencedTransaction {
 
     /** A lazy proxy would take its connection from the pool earlier than the application needs it. */
     private void identifySessionInTime(boolean isJoined) {
+        boolean isVirtual = VirtualThreads.isCurrent();
         if (fences.isEmpty()) {
+            // Timeouts and handovers also interrupt work that is not fenced.
+            if (isVirtual && holder != null && !WorkContext.current().isEmpty() && !isLazy()) {
+                prepareCancellation(null);
+            }
             return;
         }
-        boolean isLazy = database().isLazy() || connection() instanceof ConnectionProxy;
-        if (isLazy && own == null && !database().needsTags()) {
+        boolean isLazy = isLazy();
+        if (isLazy && own == null && !database().needsTags() && !isVirtual) {
             return;
         }
         // A join has connected the proxy. No hook sees the first statement of a JPA provider, so a run does not wait
@@ -150,11 +161,34 @@ final class FencedTransaction {
         }
     }
 
+    private boolean isLazy() {
+        return database().isLazy() || connection() instanceof ConnectionProxy;
+    }
+
+    private void prepareCancellation(@Nullable FencingSettings settings) {
+        try {
+            Runnable request = database().cancelRequest(connection(), tags(), settings);
+            if (request != null) {
+                cancellation = new StatementCancellation(Pools.physical(connection()), request);
+            }
+        } catch (SQLException closed) {
+            // The next statement reports it.
+        }
+    }
+
+    /** Whether a statement is ended on the server if an interrupt closes its socket. */
+    boolean cancelsInterruptedStatement() {
+        return cancellation != null;
+    }
+
     private void identifySession(@Nullable ConnectionHooks ofFirstStatement) {
         if (!isInnermost()) {
             return;
         }
         tag();
+        if (VirtualThreads.isCurrent()) {
+            prepareCancellation(fences.get(0).grant().settings);
+        }
         try {
             if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
                 List<Mark> marks = fences.stream().map(Fence::mark).toList();
@@ -197,7 +231,14 @@ final class FencedTransaction {
             if (!isInnermost()) {
                 return;
             }
-            abortable = database().abortable(connection(), tags(), grants.get(0).settings);
+            Connection connection = connection();
+            SessionTags ofSession = tags();
+            abortable = database().abortable(connection, () -> {
+                StatementCancellation prepared = cancellation;
+                return prepared != null
+                        ? prepared.request()
+                        : database().cancelRequest(connection, ofSession, grants.get(0).settings);
+            });
             TransactionSynchronizationManager.registerSynchronization(new Completion());
         }
         for (Grant grant : grants) {
@@ -485,6 +526,10 @@ final class FencedTransaction {
         } else if (!committed && isCommitting && isClosed()) {
             // JPA reports a failed commit as a rollback.
             disrupt(null);
+        }
+        StatementCancellation prepared = cancellation;
+        if (!committed && prepared != null && (prepared.isConnectionClosed() || (isOfRollback && failure != null))) {
+            prepared.send();
         }
         if (failure != null && isOfRollback && !isCommitting) {
             explainAbort(failure);

@@ -163,9 +163,17 @@ public final class Fencing implements CallFencing {
 
     @Override
     public @Nullable Object proceedToMethod(MethodInvocation invocation, Continuation method) throws Throwable {
-        return managers == null || Grant.current().isEmpty()
-                ? method.proceed()
-                : FencedCall.proceedToMethod(method, FencedMethod.of(invocation), managers);
+        if (managers == null) {
+            return method.proceed();
+        }
+        try {
+            return Grant.current().isEmpty()
+                    ? method.proceed()
+                    : FencedCall.proceedToMethod(method, FencedMethod.of(invocation), managers);
+        } catch (Exception failure) {
+            StatementCancellation.warnIfMissing(FencedMethod.of(invocation), failure);
+            throw failure;
+        }
     }
 
     /**

@@ -35,14 +35,16 @@ final class OpenTransactions {
 
     private static final int CLOSE_SECONDS = 3;
 
+    /** Each abort has a thread of its own, because a driver may block. */
+    static final Executor ABORT_THREADS = threads("omnipaxos-transaction-abort");
+
     private final Executor watcher;
     private final Executor aborts;
     private final Set<Entry> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isWatching = new AtomicBoolean();
 
-    /** Each abort has a thread of its own, because a driver may block. */
     OpenTransactions() {
-        this(threads("omnipaxos-transaction-watch"), threads("omnipaxos-transaction-abort"));
+        this(threads("omnipaxos-transaction-watch"), ABORT_THREADS);
     }
 
     OpenTransactions(Executor watcher, Executor aborts) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.concurrent.VirtualThreads;
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jdbc.Pools;
@@ -40,7 +41,8 @@ final class SessionNames {
     private final Map<String, Server> serversByUrl = new ConcurrentHashMap<>();
     private final AtomicBoolean keepsConnections = new AtomicBoolean(true);
 
-    private record Server(boolean hasOwnProcess, boolean endsIdleTransactions, long readAtNanos) {}
+    private record Server(
+            boolean hasOwnProcess, boolean endsIdleTransactions, boolean canCheckClient, long readAtNanos) {}
 
     /** Reads the settings of the server, unless that was just done. Must run outside a transaction. */
     void prepare(JdbcRows rows) throws SQLException {
@@ -49,8 +51,11 @@ final class SessionNames {
         long now = System.nanoTime();
         if (rows.dialect() == SqlDialect.POSTGRESQL && (known == null || now - known.readAtNanos() > MAX_AGE_NANOS)) {
             String process = Pools.announcedProcess(rows.connection());
-            String sql = "SELECT pg_backend_pid(), current_setting('idle_in_transaction_session_timeout') <> '0'";
-            var found = rows.query(sql, row -> new Server(process.equals(row.getString(1)), row.getBoolean(2), now));
+            String sql = "SELECT pg_backend_pid(), current_setting('idle_in_transaction_session_timeout') <> '0',"
+                    + " current_setting('client_connection_check_interval', true) = '0' AND version() LIKE '%linux%'";
+            var found = rows.query(
+                    sql,
+                    row -> new Server(process.equals(row.getString(1)), row.getBoolean(2), row.getBoolean(3), now));
             serversByUrl.put(url, found.get(0));
         }
     }
@@ -58,6 +63,10 @@ final class SessionNames {
     /** @param hooks null unless they see the first statement of the transaction */
     void add(JdbcRows rows, List<Mark> marks, @Nullable ConnectionHooks hooks) throws SQLException {
         Server server = serversByUrl.get(FencedDatabase.url(rows.connection()));
+        if (server != null && !server.hasOwnProcess() && server.canCheckClient() && VirtualThreads.isCurrent()) {
+            // A pooler forwards no cancellation for a client whose socket an interrupt has closed.
+            setLocal("client_connection_check_interval = 250", rows, hooks);
+        }
         if (server == null || server.endsIdleTransactions()) {
             return;
         }
@@ -72,10 +81,14 @@ final class SessionNames {
             TransactionSynchronizationManager.registerSynchronization(session);
             session.rename(name);
         } else {
-            String sql = "SET LOCAL application_name = '" + name.replaceAll("[^\\w .:/@-]", "_") + "'";
-            if (hooks == null || !hooks.beforeNextStatement(() -> rows.update(sql))) {
-                rows.update(sql);
-            }
+            setLocal("application_name = '" + name.replaceAll("[^\\w .:/@-]", "_") + "'", rows, hooks);
+        }
+    }
+
+    private static void setLocal(String setting, JdbcRows rows, @Nullable ConnectionHooks hooks) throws SQLException {
+        String sql = "SET LOCAL " + setting;
+        if (hooks == null || !hooks.beforeNextStatement(() -> rows.update(sql))) {
+            rows.update(sql);
         }
     }
 

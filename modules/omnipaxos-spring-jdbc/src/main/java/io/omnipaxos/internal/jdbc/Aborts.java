@@ -23,6 +23,8 @@ public final class Aborts {
     private static final Logger LOGGER = LoggerFactory.getLogger(Aborts.class);
 
     private static final String MARIADB = "org.mariadb.jdbc.";
+    private static final @Nullable Class<?> PG_CONNECTION = Pools.load("org.postgresql.core.BaseConnection");
+    private static final @Nullable Class<?> PG_EXECUTOR = Pools.load("org.postgresql.core.QueryExecutor");
 
     private Aborts() {}
 
@@ -33,7 +35,7 @@ public final class Aborts {
 
     /** The connection must not return to its pool meanwhile. MariaDB and MySQL leave a running statement to the caller, and H2 lets it finish. */
     public static void abort(Connection connection) {
-        Runnable cancel = postgresCancellation(connection);
+        Runnable cancel = Objects.requireNonNullElse(postgresCancellation(connection), () -> {});
         // PgBouncer forwards a cancellation only while its client is connected.
         cancel.run();
         try {
@@ -87,15 +89,15 @@ public final class Aborts {
     /**
      * PostgreSQL does not notice a closed connection during a statement. The request carries the secret key of this client, so it
      * reaches no other one, even through a pooler. The driver's public method refuses a closed connection.
+     *
+     * @return null for another driver, or if the connection is already closed
      */
-    private static Runnable postgresCancellation(Connection connection) {
-        Class<?> type = Pools.load("org.postgresql.core.BaseConnection");
-        Class<?> executorType = Pools.load("org.postgresql.core.QueryExecutor");
+    public static @Nullable Runnable postgresCancellation(Connection connection) {
         try {
-            if (type != null && executorType != null && connection.isWrapperFor(type)) {
+            if (PG_CONNECTION != null && PG_EXECUTOR != null && connection.isWrapperFor(PG_CONNECTION)) {
                 Object executor = ReflectionUtils.invokeMethod(
-                        ClassUtils.getMethod(type, "getQueryExecutor"), connection.unwrap(type));
-                Method send = ClassUtils.getMethod(executorType, "sendQueryCancel");
+                        ClassUtils.getMethod(PG_CONNECTION, "getQueryExecutor"), connection.unwrap(PG_CONNECTION));
+                Method send = ClassUtils.getMethod(PG_EXECUTOR, "sendQueryCancel");
                 return () -> {
                     Object unused = ReflectionUtils.invokeMethod(send, executor);
                 };
@@ -103,6 +105,6 @@ public final class Aborts {
         } catch (SQLException | RuntimeException failure) {
             LOGGER.debug("The statement of a connection cannot be cancelled", failure);
         }
-        return () -> {};
+        return null;
     }
 }

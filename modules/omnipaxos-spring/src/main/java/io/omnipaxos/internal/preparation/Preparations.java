@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.preparation;
 
+import io.omnipaxos.internal.concurrent.VirtualThreads;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.Term;
 import java.util.Map;
@@ -68,7 +69,7 @@ public final class Preparations
 
     /** Returns whether another thread of the web server may wait. If so, {@link #endRequestWait} must follow. */
     public boolean beginRequestWait() {
-        int limit = WebThreads.isVirtual() ? Integer.MAX_VALUE : Math.max(1, (int) (webThreads.obtain() * 0.75));
+        int limit = VirtualThreads.isCurrent() ? Integer.MAX_VALUE : Math.max(1, (int) (webThreads.obtain() * 0.75));
         return waitingRequests.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;
     }
 

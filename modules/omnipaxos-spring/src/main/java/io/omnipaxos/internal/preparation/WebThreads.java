@@ -17,11 +17,6 @@ public final class WebThreads {
 
     private WebThreads() {}
 
-    /** Returns whether the calling thread is virtual, and so belongs to no pool. */
-    public static boolean isVirtual() {
-        return Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread");
-    }
-
     /** The pool itself also reflects customizers, and the threads that Jetty takes for its connectors. */
     public static int max(ApplicationContext context) {
         Binder binder = Binder.get(context.getEnvironment());

@@ -1,0 +1,204 @@
+package io.omnipaxos.internal.fencing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.omnipaxos.fixtures.DatabaseServer;
+import io.omnipaxos.fixtures.MariaDbServer;
+import io.omnipaxos.fixtures.PgBouncer;
+import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.Transactional;
+
+/** A job times out while it waits for a row. That closes the socket of its virtual thread, which the server does not notice. */
+@Tag("long")
+@EnabledForJreRange(min = JRE.JAVA_21)
+@ExtendWith(OutputCaptureExtension.class)
+class VirtualThreadTimeoutTests {
+
+    @RegisterExtension
+    static final PostgresServer POSTGRES = new PostgresServer("max_connections=40");
+
+    @RegisterExtension
+    static final MariaDbServer MARIADB = new MariaDbServer("--max-connections=40", "--innodb-lock-wait-timeout=3600");
+
+    private static final String WARNING = "may still be running on the server";
+
+    @Test
+    void fencedRunsLeaveNothingOnPostgres(CapturedOutput output) throws SQLException {
+        assertLeavesNothing(POSTGRES, Fenced.class, 200, pool -> pool);
+
+        assertThat(output).doesNotContain(WARNING);
+    }
+
+    @Test
+    void fencedRunsLeaveNothingOnMariaDb() throws SQLException {
+        assertLeavesNothing(MARIADB, Fenced.class, 200, pool -> pool);
+    }
+
+    @Test
+    void fencedRunsLeaveNothingBehindALazyProxy() throws SQLException {
+        assertLeavesNothing(POSTGRES, Fenced.class, 5, LazyConnectionDataSourceProxy::new);
+        assertLeavesNothing(MARIADB, Fenced.class, 5, LazyConnectionDataSourceProxy::new);
+    }
+
+    @Test
+    void fencedRunsLeaveNothingBehindPgBouncer() throws SQLException {
+        try (PgBouncer pooler = new PgBouncer(POSTGRES)) {
+            assumeTrue(pooler.isInstalled(), "PgBouncer is not installed");
+            pooler.create();
+
+            assertLeavesNothing(pooler, Fenced.class, 5, pool -> pool);
+        }
+    }
+
+    @Test
+    void unfencedTransactionsLeaveNothingOnPostgres() throws SQLException {
+        assertLeavesNothing(POSTGRES, Unfenced.class, 5, pool -> pool);
+    }
+
+    @Test
+    void statementThatCannotBeEndedIsReported(CapturedOutput output) throws SQLException {
+        timeOut(
+                MARIADB,
+                Unfenced.class,
+                3,
+                pool -> pool,
+                () -> assertThat(waiting(MARIADB)).isPositive());
+
+        assertThat(output.getAll()).containsOnlyOnce(WARNING).contains("fenced = true");
+    }
+
+    private static void assertLeavesNothing(
+            DatabaseServer server, Class<?> job, int runs, UnaryOperator<DataSource> proxy) throws SQLException {
+        timeOut(server, job, runs, proxy, () -> {
+            await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(() -> {
+                assertThat(waiting(server)).isZero();
+                assertThat(server.query("select amount from account where id = 1 for update nowait"))
+                        .containsExactly("0");
+            });
+        });
+    }
+
+    private static int waiting(DatabaseServer server) {
+        return server.query(
+                        server instanceof MariaDbServer
+                                ? "select id from information_schema.processlist where info like 'update account%'"
+                                : "select pid from pg_stat_activity where wait_event_type = 'Lock'")
+                .size();
+    }
+
+    /** Runs the check while the application is still running, and the row is still locked. */
+    private static void timeOut(
+            DatabaseServer server, Class<?> job, int runs, UnaryOperator<DataSource> proxy, Runnable check)
+            throws SQLException {
+        server.execute(
+                "drop table if exists account, omnipaxos_fence",
+                "create table account (id int primary key, amount int)",
+                "insert into account values (1, 0), (2, 0)");
+        try (HikariDataSource pool = new HikariDataSource();
+                Connection holder = server.connect()) {
+            holder.setAutoCommit(false);
+            holder.createStatement().execute("select * from account where id = 2 for update");
+            pool.setJdbcUrl(
+                    server.url(server.administrator()) + (server instanceof PgBouncer ? "&prepareThreshold=0" : ""));
+            pool.setMaximumPoolSize(5);
+            DataSource source = proxy.apply(pool);
+            Booking booking = new Booking(new JdbcTemplate(source), new AtomicInteger(runs));
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(
+                            OmniPaxosAutoConfiguration.class, TaskSchedulingAutoConfiguration.class))
+                    .withUserConfiguration(Applications.Transactions.class, Scheduling.class, job)
+                    .withBean(Booking.class, () -> booking)
+                    .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(source))
+                    .withPropertyValues(
+                            "spring.threads.virtual.enabled=true",
+                            "omnipaxos.storage.type=memory",
+                            "omnipaxos.fencing.initialize-schema=always")
+                    .run(context -> {
+                        assertThat(context).hasNotFailed();
+                        await().atMost(Duration.ofMinutes(3))
+                                .failFast("Sessions accumulate", () -> waiting(server) > 15)
+                                .pollInterval(Duration.ofSeconds(1))
+                                .until(() -> booking.remaining().get() == 0);
+                        check.run();
+                    });
+        }
+    }
+
+    record Booking(JdbcTemplate jdbc, AtomicInteger remaining) {
+
+        void book() {
+            if (remaining.get() > 0) {
+                try {
+                    jdbc.update("update account set amount = 1 where id = 1");
+                    jdbc.update("update account set amount = 1 where id = 2");
+                } finally {
+                    remaining.decrementAndGet();
+                }
+            }
+        }
+    }
+
+    static class Fenced {
+
+        private final Booking booking;
+
+        Fenced(Booking booking) {
+            this.booking = booking;
+        }
+
+        @LeaderOnly(job = "book", fenced = true, timeout = "200ms")
+        @Scheduled(fixedDelay = 20)
+        @Transactional
+        void book() {
+            booking.book();
+        }
+    }
+
+    static class Unfenced {
+
+        private final Booking booking;
+
+        Unfenced(Booking booking) {
+            this.booking = booking;
+        }
+
+        @LeaderOnly(job = "book", timeout = "200ms")
+        @Scheduled(fixedDelay = 20)
+        @Transactional
+        void book() {
+            booking.book();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableScheduling
+    static class Scheduling {}
+}
