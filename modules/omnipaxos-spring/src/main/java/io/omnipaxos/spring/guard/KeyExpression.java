@@ -171,15 +171,18 @@ final class KeyExpression {
             return constant.name();
         }
         String text = String.valueOf(value);
-        if (value.getClass().isArray()
-                || value instanceof Collection
+        boolean isList = value.getClass().isArray() || value instanceof Collection;
+        if (isList
                 || value instanceof Map
                 || value instanceof Optional
                 || value instanceof Date
                 || text.equals(value.getClass().getName() + "@" + Integer.toHexString(value.hashCode()))
                 || IDENTITY.matcher(text).find()) {
             throw new IllegalArgumentException("a " + value.getClass().getTypeName()
-                    + " has no text that identifies it on every node. Use one of its properties, such as an id");
+                    + " has no text that identifies it on every node. "
+                    + (isList
+                            ? "To lock several keys, nest one @Exclusive call or FencedLocks.tryLock for each, in the same order everywhere"
+                            : "Use one of its properties, such as an id"));
         }
         return text;
     }

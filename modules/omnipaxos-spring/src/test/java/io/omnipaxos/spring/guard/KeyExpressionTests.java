@@ -68,6 +68,7 @@ class KeyExpressionTests {
                 arguments("'order-' + #id", new Object(), "java.lang.Object has no text"),
                 arguments("'order-' + #id", new long[] {1}, "long[] has no text"),
                 arguments("'order-' + #id", Set.of(1, 2), "has no text"),
+                arguments("{#id, 2}", 1, "nest one @Exclusive call"),
                 arguments("'order-' + #id", Optional.empty(), "has no text"),
                 arguments("'order-' + #id", new Wrapper(new WithoutText()), "Wrapper has no text"));
     }
