@@ -66,6 +66,17 @@ class RefusedCodeTests {
     }
 
     @Test
+    fun `reactive code that only seems to be fenced is reported at startup`(output: CapturedOutput) {
+        val application = runner.withBean(ReactiveWriter::class.java).withPropertyValues("omnipaxos.fencing.all-methods=true")
+        application.run { assertThat(it).hasNotFailed() }
+        assertThat(output).doesNotContain("reactive writes are not fenced")
+
+        application.withBean(FakeReactiveTransactions::class.java).run { assertThat(it).hasNotFailed() }
+
+        assertThat(output).contains("job() runs reactive code", "task() is reactive or suspending").doesNotContain("blocking() runs")
+    }
+
+    @Test
     fun `code that would silently lose its token or its work gets a warning with the fix`(output: CapturedOutput) {
         val propagated = Hooks.isAutomaticContextPropagationEnabled()
         Hooks.disableAutomaticContextPropagation()
@@ -192,5 +203,18 @@ class RefusedCodeTests {
 
         @Exclusive
         internal fun settle() {}
+    }
+
+    @Component
+    class ReactiveWriter {
+
+        @LeaderOnly(fenced = true)
+        fun job() = Mono.just(1).block()
+
+        @LeaderOnly(fenced = true)
+        fun blocking() = 1
+
+        @WhileLeader
+        fun task(): Mono<Void> = Mono.never()
     }
 }

@@ -38,6 +38,10 @@ final class FencedCall {
         this.grant = grant;
     }
 
+    FencedMethod method() {
+        return method;
+    }
+
     @SuppressWarnings("try")
     static @Nullable Object proceed(Continuation invocation, FencedMethod method, Grant grant) throws Throwable {
         for (FencedCall outer : WorkContext.current().values(FencedCall.class)) {

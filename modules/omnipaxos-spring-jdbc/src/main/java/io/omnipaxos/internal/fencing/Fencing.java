@@ -50,6 +50,7 @@ public final class Fencing implements CallFencing {
     public static void listenTo(String beanName, Object bean) {
         if (JDBC_PRESENT) {
             ManagerListener.of(beanName, bean);
+            UnfencedReactiveTransactions.listenTo(bean);
         }
     }
 
@@ -209,16 +210,27 @@ public final class Fencing implements CallFencing {
         if (managers == null) {
             return method.isExplicit() ? List.of(method.withoutJdbc()) : List.of();
         }
-        return applies(method, method.isExplicit()) ? managers.check(method, reactive) : List.of();
+        if (!applies(method, method.isExplicit())) {
+            return List.of();
+        }
+        // No listener sees a write without a transaction, or one on a thread that lacks the token.
+        if (!reactive && managers.hasReactiveManager() && UnfencedThreads.runsReactiveCode(method)) {
+            UnfencedReactiveTransactions.warn(
+                    method, "runs reactive code, and the application has a ReactiveTransactionManager");
+        }
+        return managers.check(method, reactive);
     }
 
     @Override
     public List<StartupFault> checkTask(Class<?> type, Method task, boolean reactive) {
         FencedMethod method = FencedMethod.of(type, task);
         if (managers != null && applies(method, method.isExplicit())) {
-            if (reactive && method.isExplicit() && managers.hasReactiveManager()) {
-                return TransactionManagers.cannotFenceReactive(
-                        method, "it is reactive or suspending, and the application has a ReactiveTransactionManager");
+            if (reactive && managers.hasReactiveManager()) {
+                String finding = "is reactive or suspending, and the application has a ReactiveTransactionManager";
+                if (method.isExplicit()) {
+                    return TransactionManagers.cannotFenceReactive(method, "it " + finding);
+                }
+                UnfencedReactiveTransactions.warn(method, finding);
             }
             hasTasks = true;
             FencedCall.warnOfAutoCommit(method, managers.beans(), "writes outside a transaction");

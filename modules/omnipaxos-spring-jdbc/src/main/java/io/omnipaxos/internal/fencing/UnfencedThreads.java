@@ -57,6 +57,16 @@ final class UnfencedThreads {
         }
     }
 
+    /** Whether the method, or code of the application that it calls, starts a pipeline or a coroutine. */
+    static boolean runsReactiveCode(FencedMethod method) {
+        Set<String> calls =
+                reachable(new CompiledCalls(method.type()), CompiledCalls.nameOf(method.method()), call -> true);
+        return has(
+                calls,
+                RUN_BLOCKING + "|" + BLOCK
+                        + "|reactor/core/publisher/(Mono|Flux)\\.(subscribe|to(Future|Iterable|Stream))\\(.*");
+    }
+
     private static Set<String> reachable(CompiledCalls code, String start, Predicate<String> followed) {
         Set<String> found = new HashSet<>();
         Deque<String> pending = new ArrayDeque<>(List.of(start));
