@@ -531,6 +531,26 @@ final class LockClaim implements GrantedLock, SessionBound {
     }
 
     @Override
+    public CompletableFuture<?> prepareToken() {
+        if (visibleToken != 0) {
+            return CompletableFuture.completedFuture(true);
+        }
+        synchronized (locks.monitor) {
+            locks.tokens.prepare(this);
+            if (fixing == null || fixing.isDone()) {
+                return CompletableFuture.completedFuture(true);
+            }
+            Future<?> limit = session.attachment.later(DRAW_LIMIT, this::giveUpDrawing);
+            return fixing.thenRunAsync(() -> limit.cancel(false), session.attachment.pool());
+        }
+    }
+
+    @Override
+    public boolean wasTokenRead() {
+        return tokenWasRead;
+    }
+
+    @Override
     public long fencingToken() {
         return tokenWasRead && visibleToken != 0 ? visibleToken : awaitToken(INTERRUPTED_DRAW_LIMIT);
     }

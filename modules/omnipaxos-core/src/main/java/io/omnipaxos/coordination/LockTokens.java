@@ -91,13 +91,18 @@ final class LockTokens {
         fix(nested);
     }
 
+    /** Fixes tokens as {@link #read} does, but leaves similar keys in the slots, because nobody may read them. */
+    void prepare(LockClaim lock) {
+        fix(takeUnread(lock));
+    }
+
     /** A lock is taken from work that may still read the token of a later one, on any thread. That must stay below the successor's. */
     void beforeLoss(LockClaim lock) {
         List<LockClaim> later = unread.values().stream()
                 .flatMap(List::stream)
                 .filter(other -> other.request.number() > lock.request.number())
                 .toList();
-        later.forEach(other -> fix(takeUnread(other)));
+        later.forEach(this::prepare);
         if (!later.isEmpty() || !drawn.isEmpty()) {
             // Its slot is then freed only after the draws.
             CompletableFuture<?> unused = lock.enterInLog(lock.knownToken());

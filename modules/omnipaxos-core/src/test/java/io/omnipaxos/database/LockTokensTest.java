@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.coordination.LockStatus;
 import io.omnipaxos.coordination.VisibleTokens;
 import io.omnipaxos.internal.slots.Slot;
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.simulation.QuietNodes;
 import java.time.Duration;
@@ -260,6 +261,21 @@ class LockTokensTest {
         replicas.coordinators.get(1).releaseLock("key", token, Duration.ZERO);
         cluster.time.pass(SECOND);
         assertThat(held.isHeld()).isFalse();
+    }
+
+    @Test
+    void preparedTokenIsReadWithoutWaitingAndKeepsItsOrder() {
+        long earlier = read(lock(1, "other"));
+        GrantedLock lock = (GrantedLock) lock(0, "account-1");
+
+        CompletableFuture<?> prepared = lock.prepareToken();
+        cluster.time.pass(SECOND / 10);
+        lock(0, "account-2");
+
+        assertThat(prepared).isCompleted();
+        assertThat(lock.wasTokenRead()).isFalse();
+        assertThat(cluster.tables.takenSlots()).extracting(Slot::key).contains("account-2");
+        assertThat(VisibleTokens.read(lock)).isCompletedWithValueMatching(token -> token > earlier);
     }
 
     @Test

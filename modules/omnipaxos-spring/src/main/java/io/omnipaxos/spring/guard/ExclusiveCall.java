@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.guard.Suspensions;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
 import io.omnipaxos.internal.outcome.RunProgress;
@@ -207,6 +208,12 @@ final class ExclusiveCall implements GuardedCall {
     private boolean finish(@Nullable Throwable failure) {
         if (!ended.compareAndSet(false, true)) {
             return false;
+        }
+        if (method.execution() != Execution.IMMEDIATE && lock instanceof GrantedLock granted) {
+            method.callEnded(granted.wasTokenRead());
+            if (failure instanceof CancellationException) {
+                granted.workCancelled();
+            }
         }
         boolean lost = isLost();
         if (lost) {

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.concurrent.Confinement;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
+import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -237,6 +238,10 @@ final class ExclusiveInterceptor implements MethodInterceptor {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
                     observed.notAcquired(cause == null ? failure : cause);
                     result.completeExceptionally(failure);
+                } else if (method.mayReadToken() && lock.orElse(null) instanceof GrantedLock granted) {
+                    // A cancellation completes the result, and then releases the lock at once.
+                    CompletableFuture<?> unusedDelivery = CompletableFuture.anyOf(granted.prepareToken(), result)
+                            .whenComplete((ready, cancelled) -> deliver(lock, result));
                 } else {
                     deliver(lock, result);
                 }
