@@ -14,8 +14,12 @@ import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The short runs of the long profile. Together they inject each kind of fault at least once. */
 @Tag("long")
@@ -76,6 +80,29 @@ class FaultSuiteTests {
         String kinds = "deployment,pause-in-run,slow-statement";
 
         run(Map.of("target", "embedded", "seed", "7", "work", "all", "kinds", kinds));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mariadb"})
+    @EnabledForJreRange(min = JRE.JAVA_21)
+    void virtualThreadsKeepTheirWorkThroughInterrupts(String target) throws IOException {
+        assumeTrue(
+                POSTGRES.isInstalled() && new MariaDbServer().isInstalled(), "PostgreSQL or MariaDB is not installed");
+        String kinds = "deployment,pause-in-run,slow-statement";
+
+        run(Map.of(
+                "target",
+                target,
+                "seed",
+                "14",
+                "work",
+                "all",
+                "nodes",
+                "2",
+                "kinds",
+                kinds,
+                "virtual-threads",
+                "true"));
     }
 
     @Test
