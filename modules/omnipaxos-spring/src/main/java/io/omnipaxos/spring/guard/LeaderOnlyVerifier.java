@@ -61,8 +61,7 @@ public final class LeaderOnlyVerifier implements SmartInitializingSingleton {
         faults.addAll(new ExclusiveMethods(rules, new LeadershipNames(beanFactory)::resolve).faults(type));
         faults.addAll(guarded.check(CallFencing.of(beanFactory)));
         Object singleton = beanFactory.getSingleton(beanName);
-        faults.addAll(TaskChecks.faults(
-                type, singleton == null || AopUtils.isAopProxy(singleton), CallFencing.of(beanFactory)));
+        faults.addAll(new TaskChecks(beanFactory).faults(type, singleton == null || AopUtils.isAopProxy(singleton)));
         boolean prototype = beanFactory.containsBeanDefinition(beanName)
                 && beanFactory.getMergedBeanDefinition(beanName).isPrototype();
         faults.addAll(new DeclaredTimeouts(beanFactory).check(type, guarded.leaderOnly(), prototype));

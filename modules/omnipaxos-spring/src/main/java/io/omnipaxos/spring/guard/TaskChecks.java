@@ -2,6 +2,8 @@ package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.guard.CallFencing;
+import io.omnipaxos.internal.reflection.Proxies;
+import io.omnipaxos.internal.transaction.DeclaredTransactions;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderChanged;
@@ -18,13 +20,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.MergedAnnotation;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** Finds the {@link WhileLeader} declarations that cannot work. */
@@ -32,33 +36,48 @@ final class TaskChecks {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(WhileLeader.class);
 
-    private static final Set<String> WITHOUT_TRANSACTION = Set.of("NEVER", "NOT_SUPPORTED", "SUPPORTS");
+    private static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
+            "org.springframework.transaction.TransactionManager", TaskChecks.class.getClassLoader());
     private static final String OWN_TRANSACTIONS =
             "Give each unit of work its own transaction, with a TransactionTemplate or a @Transactional method of another bean.";
 
-    private TaskChecks() {}
+    private final ConfigurableListableBeanFactory beans;
+    private final @Nullable DeclaredTransactions transactions;
+
+    TaskChecks(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+        this.transactions = TRANSACTIONS_PRESENT ? new DeclaredTransactions(beans) : null;
+    }
 
     /** @param proxied whether the bean has a proxy, as opposed to woven aspects */
-    static List<StartupFault> faults(Class<?> type, boolean proxied, CallFencing fencing) {
+    List<StartupFault> faults(Class<?> type, boolean proxied) {
         List<StartupFault> faults = new ArrayList<>();
         for (Method method : methods(type, each -> each.is(WhileLeader.class))) {
             CandidateMethod task = new CandidateMethod(type, method);
             faults.addAll(declarationFault(task)
                     .or(() -> proxied ? selfInvocationFault(task) : Optional.empty())
                     .map(List::of)
-                    .orElseGet(() -> fencing.checkTask(type, method, task.execution() != Execution.IMMEDIATE)));
+                    .orElseGet(() ->
+                            CallFencing.of(beans).checkTask(type, method, task.execution() != Execution.IMMEDIATE)));
         }
         return faults;
     }
 
-    private static Optional<StartupFault> declarationFault(CandidateMethod task) {
+    private Optional<StartupFault> declarationFault(CandidateMethod task) {
         if (isTransactional(task)) {
             return fault(
                     task,
                     "is @Transactional, so one transaction would span its whole loop and never commit",
                     "Remove @Transactional from the method and its class. " + OWN_TRANSACTIONS);
         }
-        if (annotation(task, Async.class.getName()).isPresent()) {
+        if (transactions != null
+                && !transactions.all(task.type(), task.method()).isEmpty()) {
+            LOGGER.warn(
+                    "The @WhileLeader method {} has transaction advice, so its writes do not commit while it runs. Exclude it from that advice. {}",
+                    task.description(),
+                    OWN_TRANSACTIONS);
+        }
+        if (isAsync(task)) {
             return fault(
                     task,
                     "is @Async, so its work could not be interrupted",
@@ -102,8 +121,8 @@ final class TaskChecks {
     }
 
     /** A fenced task would silently write without its fence. */
-    private static Optional<StartupFault> selfInvocationFault(CandidateMethod task) {
-        Set<String> transactional = methods(task.type(), TaskChecks::isTransactional).stream()
+    private Optional<StartupFault> selfInvocationFault(CandidateMethod task) {
+        Set<String> transactional = methods(task.type(), this::isTransactional).stream()
                 .map(SelfCalls::key)
                 .collect(Collectors.toSet());
         String called = SelfCalls.from(task.type(), task.method(), transactional::contains);
@@ -119,21 +138,16 @@ final class TaskChecks {
         return Optional.empty();
     }
 
-    private static boolean isTransactional(CandidateMethod method) {
-        return annotation(method, "org.springframework.transaction.annotation.Transactional")
-                .getValue("propagation")
-                .or(() ->
-                        annotation(method, "jakarta.transaction.Transactional").getValue("value"))
-                .filter(propagation -> !WITHOUT_TRANSACTION.contains(propagation.toString()))
-                .isPresent();
+    private boolean isTransactional(CandidateMethod method) {
+        return transactions != null && transactions.annotated(method.type(), method.method()) != null;
     }
 
-    /** Returns the annotation of the method, or else of its class. */
-    private static MergedAnnotation<?> annotation(CandidateMethod method, String type) {
-        return method.annotations().isPresent(type)
-                ? method.annotations().get(type)
-                : MergedAnnotations.from(method.type(), SearchStrategy.TYPE_HIERARCHY)
-                        .get(type);
+    /** The advice covers custom annotations, but a lazy or woven bean has none to inspect. */
+    private boolean isAsync(CandidateMethod task) {
+        return task.is(Async.class)
+                || AnnotatedElementUtils.hasAnnotation(task.type(), Async.class)
+                || !Proxies.adviceOf(beans, task.type(), task.method(), AsyncExecutionInterceptor.class)
+                        .isEmpty();
     }
 
     private static Set<Method> methods(Class<?> type, Predicate<CandidateMethod> filter) {
