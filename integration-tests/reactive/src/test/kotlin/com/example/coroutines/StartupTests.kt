@@ -1,7 +1,11 @@
 package com.example.coroutines
 
 import io.omnipaxos.spring.LeaderOnly
+import io.omnipaxos.spring.LeaderRevokedEvent
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration
+import io.omnipaxos.spring.test.AutoConfigureTestLeadership
+import io.omnipaxos.spring.test.TestLeadership
+import java.util.concurrent.CompletableFuture
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
@@ -14,6 +18,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations
 import org.springframework.boot.test.context.runner.ApplicationContextRunner
 import org.springframework.boot.test.system.CapturedOutput
 import org.springframework.boot.test.system.OutputCaptureExtension
+import org.springframework.context.event.EventListener
 import org.springframework.stereotype.Component
 
 @ExtendWith(OutputCaptureExtension::class)
@@ -31,6 +36,34 @@ class StartupTests {
             "direct", "withDefault", "inRunBlocking", "inNestedCoroutine", "inLambda", "onDispatcher", "afterSuspension",
         )
     }
+
+    @Test
+    fun `a leader-only class does not cover its suspending listener of the revocation`() {
+        val revoked = CompletableFuture<LeaderRevokedEvent>()
+        val application = ApplicationContextRunner()
+            .withPropertyValues("omnipaxos.enabled=false")
+            .withUserConfiguration(WithTestLeadership::class.java)
+        application.withBean(Prices::class.java, revoked).run {
+            val leadership = it.getBean(TestLeadership::class.java)
+            leadership.elect()
+
+            leadership.revoke()
+
+            assertThat(revoked).isCompleted()
+        }
+    }
+
+    @Component
+    @LeaderOnly
+    class Prices(private val revoked: CompletableFuture<LeaderRevokedEvent>) {
+        @EventListener
+        suspend fun clear(event: LeaderRevokedEvent) {
+            revoked.complete(event)
+        }
+    }
+
+    @AutoConfigureTestLeadership
+    class WithTestLeadership
 
     @Component
     class Payments {

@@ -4,6 +4,7 @@ import io.omnipaxos.internal.async.AwaitedCoroutine;
 import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.preparation.LibraryCallbacks;
+import io.omnipaxos.internal.reflection.ListenerMethods;
 import io.omnipaxos.internal.reflection.Proxies;
 import io.omnipaxos.spring.OnLeaderRevoked;
 import java.lang.reflect.InvocationTargetException;
@@ -11,7 +12,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.core.KotlinDetector;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
@@ -79,7 +79,7 @@ record Callback(
 
     /** Calls it with those of the facts that it takes, and waits for its coroutine or for the publisher of a task. */
     void invoke(List<Object> facts) throws Throwable {
-        Object[] arguments = parameters(method).stream()
+        Object[] arguments = ListenerMethods.parameters(method).stream()
                 .map(parameter ->
                         facts.stream().filter(parameter::isInstance).findFirst().orElseThrow())
                 .toArray();
@@ -104,12 +104,6 @@ record Callback(
 
     Execution execution() {
         return Execution.of(target().getClass(), method);
-    }
-
-    /** Returns the parameter types without the continuation of a suspending function. */
-    static List<Class<?>> parameters(Method method) {
-        List<Class<?>> all = List.of(method.getParameterTypes());
-        return KotlinDetector.isSuspendingFunction(method) ? all.subList(0, all.size() - 1) : all;
     }
 
     /** Class and name of the method, in words. */

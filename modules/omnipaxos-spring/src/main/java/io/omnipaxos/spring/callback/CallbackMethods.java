@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.callback;
 
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.reflection.ListenerMethods;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.OwnAnnotations;
 import io.omnipaxos.spring.names.LeadershipNames;
@@ -51,9 +52,10 @@ record CallbackMethods(Class<?> type, Map<Method, List<CallbackKind>> kinds) {
     /** The parameters that nobody can fill. */
     List<StartupFault> faults() {
         List<StartupFault> faults = new ArrayList<>();
-        kinds.forEach((method, kindsOfMethod) -> kindsOfMethod.forEach(kind -> Callback.parameters(method).stream()
-                .filter(parameter -> !kind.accepts(parameter))
-                .forEach(parameter -> faults.add(parameterFault(method, kind, parameter)))));
+        kinds.forEach((method, kindsOfMethod) ->
+                kindsOfMethod.forEach(kind -> ListenerMethods.parameters(method).stream()
+                        .filter(parameter -> !kind.accepts(parameter))
+                        .forEach(parameter -> faults.add(parameterFault(method, kind, parameter)))));
         kinds.forEach((method, kindsOfMethod) -> {
             if (KotlinDetector.isSuspendingFunction(method) || kindsOfMethod.contains(CallbackKind.TASK)) {
                 Execution.of(type, method)

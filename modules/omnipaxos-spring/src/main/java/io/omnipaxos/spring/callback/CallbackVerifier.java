@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.OwnAnnotations;
@@ -16,9 +17,6 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
@@ -96,9 +94,7 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
 
     /** Spring looks for them when it makes the bean, which is when something else uses it. */
     private static void warnOfTimes(Class<?> type) {
-        MethodIntrospector.selectMethods(
-                        type, (MethodFilter) method -> AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
-                                || AnnotatedElementUtils.hasAnnotation(method, Schedules.class))
+        MethodIntrospector.selectMethods(type, (MethodFilter) TimerCalls::isScheduled)
                 .forEach(method -> LOGGER.warn(
                         "{}.{}() is @Scheduled in a bean of @LeadershipScope: it does not run in a leadership in which nothing"
                                 + " else uses that bean. Put a method with @Scheduled and @LeaderOnly into a singleton, and let it"

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.callback;
 
+import io.omnipaxos.internal.reflection.ListenerMethods;
 import io.omnipaxos.spring.LeaderChangedEvent;
 import io.omnipaxos.spring.LeaderElectedEvent;
 import io.omnipaxos.spring.LeaderLifecycle;
@@ -17,12 +18,8 @@ import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.event.EventListener;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.MergedAnnotation;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.core.type.MethodMetadata;
 import org.springframework.util.ReflectionUtils;
 
@@ -85,11 +82,7 @@ public final class EagerCallbackBeans implements LazyInitializationExcludeFilter
     }
 
     private static boolean listens(Method method) {
-        MergedAnnotation<EventListener> listener =
-                MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).get(EventListener.class);
-        return listener.isPresent()
-                && Stream.concat(Stream.of(listener.getClassArray("classes")), Stream.of(method.getParameterTypes()))
-                        .anyMatch(EagerCallbackBeans::isEvent);
+        return ListenerMethods.eventsOf(method).stream().anyMatch(EVENTS::contains);
     }
 
     private static boolean isEvent(@Nullable Class<?> type) {

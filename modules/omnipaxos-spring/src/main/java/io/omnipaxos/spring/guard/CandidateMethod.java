@@ -1,6 +1,8 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.reflection.ListenerMethods;
+import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
@@ -25,8 +27,6 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -95,7 +95,7 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
     }
 
     boolean isScheduled() {
-        return is(Scheduled.class) || is(Schedules.class);
+        return TimerCalls.isScheduled(method);
     }
 
     /** Whether timers are all that calls it on every node. */
@@ -130,7 +130,7 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
     }
 
     boolean listensOnlyTo(Class<?> event) {
-        return is(EventListener.class) && events().equals(List.of(event));
+        return ListenerMethods.eventsOf(method).equals(List.of(event));
     }
 
     private boolean isPolled() {
@@ -152,15 +152,8 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
 
     /** Where the events come from that this listener is for. */
     Raised raised() {
-        return Raised.of(events());
-    }
-
-    private List<Class<?>> events() {
-        Class<?>[] stated = annotations
-                .get(EventListener.class)
-                .getValue("classes", Class[].class)
-                .orElse(new Class<?>[0]);
-        return List.of(stated.length > 0 ? stated : method.getParameterTypes());
+        return Raised.of(
+                is(EventListener.class) ? ListenerMethods.eventsOf(method) : List.of(method.getParameterTypes()));
     }
 
     /** Whether it listens to events of both kinds, and gets none of them from which to tell. */
