@@ -26,5 +26,16 @@
             <type>pom</type>
             <scope>test</scope>
         </dependency>
+        <!-- For AnnotationFormsIT. -->
+        <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>jakarta.transaction</groupId>
+            <artifactId>jakarta.transaction-api</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>
