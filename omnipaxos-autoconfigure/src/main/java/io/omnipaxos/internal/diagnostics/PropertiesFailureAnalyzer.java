@@ -98,6 +98,8 @@ public final class PropertiesFailureAnalyzer extends AbstractFailureAnalyzer<Con
                 .recognize(name)
                 .filter(match -> !match.prefix().isEmpty())
                 .map(match -> "it is called " + match.name())
+                .or(() -> PropertyNames.corrected(OmniPaxosProperties.class, property.getName())
+                        .map(closest -> "did you mean " + closest + "?"))
                 .orElseGet(() -> PropertyNames.choice(OmniPaxosProperties.class, property.getName()));
         return describe(name, property.getValue(), property, "is not an OmniPaxos property; " + advice);
     }
@@ -141,6 +143,9 @@ public final class PropertiesFailureAnalyzer extends AbstractFailureAnalyzer<Con
                     + Arrays.stream(type.getEnumConstants())
                             .map(PropertyText::of)
                             .collect(Collectors.joining(", "));
+        }
+        if (failure.getName().toString().endsWith("-tick-timeout")) {
+            return "is a number of ticks, not a duration; divide the time by omnipaxos.tick-interval. With its default of 50ms, write 10 for 500ms";
         }
         if (Number.class.isAssignableFrom(type)) {
             return "is not a whole number, or is too large; write digits only";

@@ -4,10 +4,14 @@ import io.omnipaxos.internal.members.PeerPatternProperties;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.PropertyMatches;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.core.Conventions;
 
 /** Names of properties as people write them: {@code omnipaxos.transport.shared-secret}. */
 public final class PropertyNames {
@@ -47,6 +51,34 @@ public final class PropertyNames {
         }
         String pattern = group == root ? ", " + String.join(", ", names(PeerPatternProperties.class)) : "";
         return "below " + name + " there are " + String.join(", ", names(group)) + pattern;
+    }
+
+    /** Returns the name that differs from an unknown one by at most two letters in each element. */
+    public static Optional<String> corrected(Class<? extends Record> root, ConfigurationPropertyName unknown) {
+        List<Class<?>> groups = List.of(root, PeerPatternProperties.class);
+        String name = PREFIX;
+        for (int index = 1; index < unknown.getNumberOfElements(); index++) {
+            String element = Conventions.attributeNameToPropertyName(
+                    unknown.getElement(index, Form.ORIGINAL).replace('_', '-'));
+            Optional<String> match = groups.isEmpty() ? Optional.of(element) : closest(element, groups);
+            if (match.isEmpty()) {
+                return match;
+            }
+            name += "." + match.get();
+            Class<?> inner = groups.isEmpty() ? null : group(groups.get(0), match.get());
+            groups = inner == null ? List.of() : List.of(inner);
+        }
+        return ConfigurationPropertyName.adapt(name, '.').equals(unknown) ? Optional.empty() : Optional.of(name);
+    }
+
+    private static Optional<String> closest(String element, List<Class<?>> groups) {
+        return Stream.of(0, 1, 2)
+                .flatMap(distance -> groups.stream()
+                        .flatMap(group -> Stream.of(PropertyMatches.forField(element, group, distance)
+                                        .getPossibleMatches())
+                                .map(DataObjectPropertyName::toDashedForm)
+                                .filter(names(group)::contains)))
+                .findFirst();
     }
 
     public static List<String> names(Class<?> group) {

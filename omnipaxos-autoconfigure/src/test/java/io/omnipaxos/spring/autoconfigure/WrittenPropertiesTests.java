@@ -187,8 +187,15 @@ class WrittenPropertiesTests {
         storage.type: disk                        | omnipaxos.storage.type | is not one of file, redis, memory
         participate: perhaps                      | omnipaxos.participate | is neither true nor false
         pid: one                                  | omnipaxos.pid     | is not a whole number
-        lease.druation: 5s                        | omnipaxos.lease.druation | below omnipaxos.lease there are duration, max-clock-drift
-        leese.duration: 5s                        | omnipaxos.leese.duration | below omnipaxos there are enabled, pid
+        lease.druation: 5s                        | omnipaxos.lease.druation | did you mean omnipaxos.lease.duration?
+        leese.duration: 5s                        | omnipaxos.leese.duration | did you mean omnipaxos.lease.duration?
+        cluster-sise: 3                           | omnipaxos.cluster-sise | did you mean omnipaxos.cluster-size?
+        election-tick-timout: 3                   | omnipaxos.election-tick-timout | did you mean omnipaxos.election-tick-timeout?
+        election_tick_timout: 3                   | omnipaxos.electionticktimout | did you mean omnipaxos.election-tick-timeout?
+        lease.length: 5s                          | omnipaxos.lease.length | below omnipaxos.lease there are duration, max-clock-drift
+        priority.high: 5                          | omnipaxos.priority.high | below omnipaxos there are enabled, pid
+        election_tick_timeout: 500ms              | omnipaxos.election-tick-timeout | write 10 for 500ms
+        resend-message-tick-timeout: 1s           | omnipaxos.resend-message-tick-timeout | is a number of ticks
         """)
     void aFaultIsNamedAsItWasWritten(String line, String name, String reason) throws IOException {
         yaml("omnipaxos:\n  " + line, contextRunner)

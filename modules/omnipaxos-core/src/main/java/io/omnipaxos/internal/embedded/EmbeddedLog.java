@@ -213,14 +213,15 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         }
         ClusterConfiguration configuration = view.configuration();
         LOG.info(
-                "node {} of cluster {} runs in configuration {} with nodes {}, read quorum {}, write quorum {}, priority {}",
+                "node {} of cluster {} runs in configuration {} with nodes {}, read quorum {}, write quorum {}, priority {}, election timeout {} ms",
                 directory.label(settings.pid()),
                 settings.clusterId(),
                 configuration.id(),
                 configuration.nodes(),
                 configuration.quorums().read(),
                 configuration.quorums().write(),
-                settings.priority());
+                settings.priority(),
+                settings.electionTimeout().toMillis());
         ConfigurationChecks.checkQuorums(configuration.quorums());
     }
 
