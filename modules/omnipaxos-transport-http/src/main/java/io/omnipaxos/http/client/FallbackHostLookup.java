@@ -63,7 +63,7 @@ public final class FallbackHostLookup implements HostLookup {
         private List<InetAddress> lastResolved = List.of();
 
         private long deadline;
-        private boolean warned;
+        private volatile boolean warned;
 
         private KnownHost(String name, InetAddress address) {
             this.name = name;
@@ -76,13 +76,11 @@ public final class FallbackHostLookup implements HostLookup {
             try {
                 InetAddress[] addresses = lookup.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
                 lastResolved = List.of(addresses);
-                warned = false;
                 return addresses;
             } catch (TimeoutException slow) {
                 pending = lookup;
-                warn("no response within " + timeout.toMillis() + " ms");
             } catch (ExecutionException failed) {
-                warn(String.valueOf(failed.getCause()));
+                // The lookup has logged it.
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             }
@@ -92,10 +90,22 @@ public final class FallbackHostLookup implements HostLookup {
         }
 
         private FutureTask<InetAddress[]> startLookup() {
-            FutureTask<InetAddress[]> lookup = new FutureTask<>(() -> delegate.resolve(name));
+            FutureTask<InetAddress[]> lookup = new FutureTask<>(this::lookUp);
             deadline = System.nanoTime() + timeout.toNanos();
             DaemonThreads.named(pid, "peer-lookup").newThread(lookup).start();
             return lookup;
+        }
+
+        /** Only a failure warns, because a busy host also delays a lookup. */
+        private InetAddress[] lookUp() throws UnknownHostException {
+            try {
+                InetAddress[] addresses = delegate.resolve(name);
+                warned = false;
+                return addresses;
+            } catch (UnknownHostException | RuntimeException failure) {
+                warn(failure.toString());
+                throw failure;
+            }
         }
 
         private void warn(String reason) {
