@@ -2,13 +2,14 @@ package io.omnipaxos.spring.http;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 
 /** Finds the addresses of a host, anew at each connect. */
 @FunctionalInterface
 public interface HostLookup {
 
     /** Asks the operating system, as the JVM does it everywhere. */
-    HostLookup SYSTEM = InetAddress::getAllByName;
+    HostLookup SYSTEM = NamespaceLookup.around(InetAddress::getAllByName, Path.of("/etc/resolv.conf"));
 
     /**
      * The addresses of a host, the preferred one first.
