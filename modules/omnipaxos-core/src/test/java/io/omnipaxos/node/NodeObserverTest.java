@@ -56,8 +56,7 @@ class NodeObserverTest {
 
             CompletableFuture<Boolean> handedOver = node.handOver();
 
-            assertThat(next(handovers))
-                    .isEqualTo("to 0: leadership is given up although no other node could take over now");
+            assertThat(next(handovers)).isEqualTo("to 0: released without a successor");
             work.close();
             assertThat(next(handovers)).isEqualTo("in time");
             assertThat(handedOver).succeedsWithin(NodeCluster.PATIENCE).isEqualTo(true);

@@ -341,7 +341,7 @@ final class OwnLeadership {
         if (current.isEnding()) {
             refuseToEnd("leadership is being given up already");
         } else if (successor == 0 && evenIfNobodyFollows) {
-            current.end(0, "leadership is given up although no other node could take over now");
+            current.end(0, "released without a successor");
         } else if (successor == 0) {
             refuseToEnd("no other node could take over now");
         } else if (successor == parts.pid() && isReplaceable()) {

@@ -15,7 +15,7 @@ export function taskTable(cluster) {
   const rows = [...new Set(cluster.tasks.map(task => task.id))].sort().flatMap(id => rowsOf(cluster.tasks.filter(task => task.id === id)));
   return rows.length > 0 && panel('Leader tasks', null, table('tasks', [
     { title: 'Task', kind: 'subject', cell: task => h('b', task.id) },
-    { title: 'Status', kind: 'status', cell: task => badge(task.state) },
+    { title: 'Status', kind: 'status', cell: task => badge(task.state === 'STANDBY' ? 'NOT_ON_THIS_NODE' : task.state) },
     { title: 'Node', cell: task => [nodeLabel(task.node, cluster), task.state === 'STANDBY' && h('small', 'Open this page on its leader to check it')] },
     { title: 'Leadership', cell: task => task.leadership ?? 'Cluster leader' },
     { title: 'Token', cell: task => task.fencingToken ?? '–' },

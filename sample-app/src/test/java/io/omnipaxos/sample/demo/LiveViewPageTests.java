@@ -195,7 +195,7 @@ class LiveViewPageTests {
         assertThat(view.count("#tasks")).isZero();
 
         reportTask(2, task -> task.put("state", "STANDBY"));
-        view.awaitText("#tasks", "Standbyapp-2");
+        view.awaitText("#tasks", "Not on this nodeapp-2");
         assertThat(view.text("#summary")).isEqualTo("All recorded work is running");
 
         reportTask(1, task -> task.put("state", "RUNNING").put("fencingToken", 7));
