@@ -18,6 +18,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -32,9 +34,12 @@ public final class DerivedProperties extends MapPropertySource {
     /** Also names a singleton, because libraries that decrypt properties replace the sources with wrappers. */
     static final String NAME = "omnipaxosPeerPattern";
 
+    private static final String PROCESSOR = "lifecycleProcessor";
+
     private final ConfigurableEnvironment environment;
     private @Nullable RuntimeException failure;
     private @Nullable PodStorage storage;
+    private boolean isTraining;
 
     private DerivedProperties(ConfigurableEnvironment environment) {
         super(NAME, new LinkedHashMap<>());
@@ -62,12 +67,31 @@ public final class DerivedProperties extends MapPropertySource {
         }
         environment.getPropertySources().addFirst(properties);
         context.getBeanFactory().registerSingleton(NAME, properties);
+        if (properties.failure != null
+                && "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"))) {
+            properties.deriveForTraining(volume);
+        }
+    }
+
+    /** A training run exits before its node starts, so placeholders serve as members. A checkpoint would keep them. */
+    private void deriveForTraining(Path volume) {
+        isTraining = true;
+        source.put(URL_PATTERN, "https://127.0.0.{pid}");
+        source.put("omnipaxos.pid", "1");
+        source.put("omnipaxos.pid-from-hostname", "false");
+        new PeerPattern(environment, this, "").derive(null, volume);
     }
 
     /** Fails if a pattern has not yielded the members, because the node would then lead alone, or if it hides a later property. */
     public static void verify(ApplicationContext context) {
         DerivedProperties derived = in(context);
         if (derived != null && derived.failure != null) {
+            // Another lifecycle processor would not exit, but start the node.
+            if (derived.isTraining
+                    && (!context.containsLocalBean(PROCESSOR)
+                            || context.isTypeMatch(PROCESSOR, DefaultLifecycleProcessor.class))) {
+                return;
+            }
             throw derived.failure;
         }
         if (!(context.getEnvironment() instanceof ConfigurableEnvironment environment)) {

@@ -7,14 +7,16 @@ import io.omnipaxos.spring.actuate.OmniPaxosSyncHealthIndicator;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.env.Environment;
 
 /** Auto-configuration for the health indicator {@code omnipaxos}, which is in no probe group by default. */
 @AutoConfiguration(
@@ -49,9 +51,11 @@ public final class OmniPaxosHealthAutoConfiguration {
 
     /** Opt-in, because it also makes the overall health fail while the node catches up. */
     @Bean
-    @ConditionalOnBooleanProperty("management.health.omnipaxos-sync.enabled")
+    @Conditional(PropertyCondition.SyncIndicatorMayBeEnabled.class)
     @ConditionalOnMissingBean(name = "omnipaxosSyncHealthIndicator")
-    OmniPaxosSyncHealthIndicator omnipaxosSyncHealthIndicator(RestartableNode omniPaxosNode) {
-        return new OmniPaxosSyncHealthIndicator(omniPaxosNode);
+    @Nullable
+    OmniPaxosSyncHealthIndicator omnipaxosSyncHealthIndicator(RestartableNode omniPaxosNode, Environment environment) {
+        boolean enabled = Boolean.parseBoolean(environment.getProperty(PropertyCondition.SYNC_INDICATOR));
+        return enabled ? new OmniPaxosSyncHealthIndicator(omniPaxosNode) : null;
     }
 }

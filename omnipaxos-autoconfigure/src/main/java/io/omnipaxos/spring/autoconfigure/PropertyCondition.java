@@ -4,11 +4,14 @@ import io.omnipaxos.spring.binding.PropertyBinder;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aot.AotDetector;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -17,6 +20,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * value is none. The annotations of Spring Boot compare its text.
  */
 abstract class PropertyCondition<T> extends SpringBootCondition {
+
+    static final String SYNC_INDICATOR = "management.health.omnipaxos-sync.enabled";
 
     private final String name;
     private final Class<T> type;
@@ -47,6 +52,11 @@ abstract class PropertyCondition<T> extends SpringBootCondition {
         } catch (BindException unreadable) {
             return null;
         }
+    }
+
+    /** An image is built without the variables of its manifest. It includes the beans that these select, which decide at run time. */
+    private static boolean isAheadOfTime() {
+        return SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING) || AotDetector.useGeneratedArtifacts();
     }
 
     static final class Enabled extends PropertyCondition<Boolean> {
@@ -83,7 +93,7 @@ abstract class PropertyCondition<T> extends SpringBootCondition {
 
     static final class NoPortForPeers extends PropertyCondition<Integer> {
         NoPortForPeers() {
-            super("omnipaxos.transport.port", Integer.class, value -> value == null);
+            super("omnipaxos.transport.port", Integer.class, value -> value == null || isAheadOfTime());
         }
     }
 
@@ -111,7 +121,13 @@ abstract class PropertyCondition<T> extends SpringBootCondition {
 
     static final class SyncIndicatorIsEnabled extends PropertyCondition<Boolean> {
         SyncIndicatorIsEnabled() {
-            super("management.health.omnipaxos-sync.enabled", Boolean.class, value -> value != null && value);
+            super(SYNC_INDICATOR, Boolean.class, value -> value != null && value);
+        }
+    }
+
+    static final class SyncIndicatorMayBeEnabled extends PropertyCondition<String> {
+        SyncIndicatorMayBeEnabled() {
+            super(SYNC_INDICATOR, String.class, value -> "true".equalsIgnoreCase(value) || isAheadOfTime());
         }
     }
 

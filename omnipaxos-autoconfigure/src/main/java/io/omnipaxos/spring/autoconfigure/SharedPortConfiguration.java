@@ -8,6 +8,7 @@ import io.omnipaxos.spring.transport.FrameHandler;
 import io.omnipaxos.spring.transport.PeerFilter;
 import io.omnipaxos.spring.transport.PeerSecurity;
 import io.omnipaxos.spring.transport.PeerServlet;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.ObjectProvider;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.boot.web.servlet.RegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -42,12 +44,13 @@ class SharedPortConfiguration {
                 new FilterRegistrationBean<>(new PeerFilter(path, omniPaxosTransportFactory::endpoint));
         registration.addUrlPatterns(path + "/*");
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
-        return registration;
+        return ifShared(registration, omniPaxosDerivedSettings);
     }
 
     @Bean
     FilterRegistrationBean<RequestThreadsFilter> omniPaxosRequestThreadsFilter(
             ApplicationContext context,
+            DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<RestartableNode> omniPaxosNode,
             ObjectProvider<NodeSettings> omniPaxosNodeSettings) {
         FilterRegistrationBean<RequestThreadsFilter> registration =
@@ -57,13 +60,20 @@ class SharedPortConfiguration {
                         SingletonSupplier.of(
                                 () -> omniPaxosNodeSettings.getObject().leaseDuration())::obtain));
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
-        return registration;
+        return ifShared(registration, omniPaxosDerivedSettings);
     }
 
     @Bean
     ServletRegistrationBean<PeerServlet> omniPaxosPeerServlet(DerivedSettings omniPaxosDerivedSettings) {
         String path = omniPaxosDerivedSettings.properties().transport().path();
-        return new ServletRegistrationBean<>(new PeerServlet(), PeerServlet.mappings(path));
+        return ifShared(
+                new ServletRegistrationBean<>(new PeerServlet(), PeerServlet.mappings(path)), omniPaxosDerivedSettings);
+    }
+
+    /** After AOT processing, these beans also exist with a dedicated port. */
+    private static <R extends RegistrationBean> R ifShared(R registration, DerivedSettings settings) {
+        registration.setEnabled(settings.properties().transport().port() == null);
+        return registration;
     }
 
     /** Apart, as an application may be deployed in a servlet container of its own. */
@@ -72,11 +82,15 @@ class SharedPortConfiguration {
     static class EmbeddedServerConfiguration {
 
         @Bean
+        @Nullable
         SharedPortCertificates omniPaxosSharedPortCertificates(
+                DerivedSettings omniPaxosDerivedSettings,
                 PeerSecurity omniPaxosPeerSecurity,
                 OmniPaxosConnectionDetails omniPaxosConnectionDetails,
                 Environment environment) {
-            return new SharedPortCertificates(omniPaxosPeerSecurity, omniPaxosConnectionDetails, environment);
+            return omniPaxosDerivedSettings.properties().transport().port() != null
+                    ? null
+                    : new SharedPortCertificates(omniPaxosPeerSecurity, omniPaxosConnectionDetails, environment);
         }
     }
 }

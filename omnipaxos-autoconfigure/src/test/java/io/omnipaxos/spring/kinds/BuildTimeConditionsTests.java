@@ -42,7 +42,6 @@ class BuildTimeConditionsTests {
             application.assertRejects("omnipaxos.storage.type=redis", "omnipaxos.storage.type is REDIS");
             application.assertRejects("omnipaxos.step-aside.enabled=true", "omnipaxos.step-aside.enabled");
             application.assertRejects("management.health.defaults.enabled=false", "management.health.defaults.enabled");
-            application.assertRejects("management.health.omnipaxos-sync.enabled=true", "omnipaxos-sync.enabled");
             application.assertRejects("management.info.omnipaxos.enabled=true", "management.info.omnipaxos.enabled");
             application.assertRejects("management.endpoints.web.exposure.include=omnipaxos", "exposure");
 
