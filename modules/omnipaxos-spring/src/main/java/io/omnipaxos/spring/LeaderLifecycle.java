@@ -15,7 +15,7 @@ import java.lang.annotation.Target;
  * {@code @KafkaListener}, {@code @RabbitListener} or {@code @JmsListener} need no further annotation.
  *
  * <p>The beans of one leadership start in the order of their phases, and stop in reverse. An outage that suspends the leadership stops
- * them, and the resumption starts them again. In a native image or with a custom {@code lifecycleProcessor}, an explicit {@code start()} or
+ * them, and the resumption starts them again. With a custom {@code lifecycleProcessor}, an explicit {@code start()} or
  * {@code restart()} of the context starts such beans briefly on a follower.
  *
  * <p>A {@code start()} that blocks does not keep the other beans from stopping. It is interrupted at most five seconds after the end of the
@@ -64,7 +64,7 @@ public @interface LeaderLifecycle {
      * {@link OnLeaderElected} method, and a handover stops it after they have ended or the drain timeout has passed. After a lost lease, it
      * stops without waiting for work. Such beans start before the other ones and stop after them, regardless of their phases.
      *
-     * <p>In a native image or with a custom {@code lifecycleProcessor}, also give the bean a phase below the default. Otherwise a shutdown
+     * <p>With a custom {@code lifecycleProcessor}, also give the bean a phase below the default. Otherwise a shutdown
      * stops it immediately.
      *
      * @since 0.8.0

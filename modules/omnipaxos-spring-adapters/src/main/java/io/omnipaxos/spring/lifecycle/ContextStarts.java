@@ -13,7 +13,6 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.context.support.DefaultLifecycleProcessor;
-import org.springframework.core.NativeDetector;
 
 /**
  * Keeps the context from starting leader-only components. An explicit start ignores {@code autoStartup}, and the start methods
@@ -51,7 +50,7 @@ final class ContextStarts {
         if (registry instanceof SmartLifecycle lifecycle) {
             ContainerRegistry known = registries.computeIfAbsent(registry, key -> new ContainerRegistry(lifecycle));
             known.exclude(container);
-            if (!known.canExclude() && !NativeDetector.inNativeImage()) {
+            if (!known.canExclude()) {
                 warn(
                         description,
                         "the state of " + registry.getClass().getName() + " is not accessible",
@@ -60,11 +59,11 @@ final class ContextStarts {
         }
     }
 
-    /** Takes effect from the next start or stop. Has none in a native image, and warns of another kind of processor. */
+    /** Takes effect from the next start or stop. Warns of another kind of processor. */
     void install() {
         String name = AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME;
         Object processor = beanFactory.getSingleton(name);
-        if (installed || processor == null || NativeDetector.inNativeImage()) {
+        if (installed || processor == null) {
             return;
         }
         installed = true;

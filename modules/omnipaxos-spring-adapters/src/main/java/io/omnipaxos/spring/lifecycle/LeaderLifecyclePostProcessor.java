@@ -28,6 +28,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.NativeDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
@@ -120,7 +121,7 @@ public final class LeaderLifecyclePostProcessor
         }
     }
 
-    private static boolean isAnnotated(ConfigurableListableBeanFactory factory, String beanName) {
+    static boolean isAnnotated(ConfigurableListableBeanFactory factory, String beanName) {
         try {
             return factory.findAnnotationOnBean(beanName, LeaderLifecycle.class, false) != null;
         } catch (CannotLoadBeanClassException missing) {
@@ -152,7 +153,13 @@ public final class LeaderLifecyclePostProcessor
                     "Return false from its isAutoStartup() method.");
         }
         ProxyFactory proxy = new ProxyFactory(component);
-        proxy.setProxyTargetClass(!AopUtils.isJdkDynamicProxy(component));
+        // A native image has a proxy only for the declared type.
+        Class<?> declared = Objects.requireNonNull(beanFactory)
+                .getMergedBeanDefinition(beanName)
+                .getResolvableType()
+                .toClass();
+        proxy.setProxyTargetClass(
+                !AopUtils.isJdkDynamicProxy(component) && !(NativeDetector.inNativeImage() && declared.isInterface()));
         proxy.addAdvice((MethodInterceptor) call -> {
             String name = call.getMethod().getName();
             if (name.equals("stop")) {
@@ -163,7 +170,7 @@ public final class LeaderLifecyclePostProcessor
             }
             return name.equals("isAutoStartup") && call.getArguments().length == 0 ? false : call.proceed();
         });
-        return proxy.getProxy(beanFactory == null ? null : beanFactory.getBeanClassLoader());
+        return proxy.getProxy(beanFactory.getBeanClassLoader());
     }
 
     private static String describe(String beanName) {

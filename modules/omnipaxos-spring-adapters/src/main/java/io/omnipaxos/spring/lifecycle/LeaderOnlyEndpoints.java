@@ -56,7 +56,7 @@ public final class LeaderOnlyEndpoints {
      */
     <R> @Nullable R intercept(
             @Nullable R configured, String defaultName, Class<R> type, Function<Object, Handlers> handlers) {
-        if (!hasLeaderOnlyListeners()) {
+        if (!hasLeaderOnlyListeners(beanFactory)) {
             return configured;
         }
         ProxyFactory proxy = new ProxyFactory(configured != null ? configured : beanFactory.getBean(defaultName, type));
@@ -67,8 +67,9 @@ public final class LeaderOnlyEndpoints {
         return type.cast(proxy.getProxy(beanFactory.getBeanClassLoader()));
     }
 
-    private boolean hasLeaderOnlyListeners() {
-        return OwnAnnotations.beansIn(beanFactory).values().stream().anyMatch(rules::hasMessageListeners);
+    static boolean hasLeaderOnlyListeners(ConfigurableListableBeanFactory beanFactory) {
+        return OwnAnnotations.beansIn(beanFactory).values().stream()
+                .anyMatch(new LeaderOnlyRules()::hasMessageListeners);
     }
 
     /** The arguments are the endpoint, the container factory and, optionally, whether to start the container at once. */
