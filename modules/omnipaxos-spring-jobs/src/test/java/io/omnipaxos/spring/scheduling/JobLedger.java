@@ -499,7 +499,7 @@ final class JobLedger {
                 .filter(other -> overlaps
                         && other.call != null
                         && other.call.ended > due
-                        && other.claim.isScheduled()
+                        && (other.claim.isScheduled() || other.claim.trigger() == Trigger.RERUN)
                         && cadence.equals(other.call.cadence))
                 .mapToLong(other -> Math.min(other.call.ended, other.sentAt + cadence.millis()))
                 .reduce(due, Math::max);

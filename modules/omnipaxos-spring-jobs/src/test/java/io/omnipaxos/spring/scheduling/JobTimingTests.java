@@ -121,6 +121,31 @@ class JobTimingTests {
         assertThat(cluster.starts()).last().isEqualTo("00:06:05");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRerunDoesNotMakeAFastJobOverlapItself(boolean overlaps) {
+        start(node -> concurrent(node.options(JOB, false, true), overlaps, "3s"));
+        pass("6s");
+
+        failOver("6s");
+        pass("1m");
+
+        assertThat(mostAtOnce).isOne();
+        assertThat(cluster.times()).startsWith("00:00:35", "00:00:35", "00:00:40", "00:00:45", "00:00:50");
+        assertThat(passed()).isEmpty();
+    }
+
+    @Test
+    void aHungRerunDoesNotStopAnOverlappingJob() {
+        start(node -> concurrent(node.options(JOB, false, true), true, "24h"));
+        pass("6s");
+
+        failOver("1s");
+        pass("30s");
+
+        assertThat(cluster.times()).startsWith("00:00:35", "00:00:35").endsWith("00:01:00", "00:01:05");
+    }
+
     @Test
     void aTimeBehindARunThatTheGapHasDelayedIndirectlyIsNotSkipped() {
         start(node -> node.cron("*/10 * * * * *"));

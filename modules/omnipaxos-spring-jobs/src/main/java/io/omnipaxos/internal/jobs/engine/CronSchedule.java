@@ -207,7 +207,9 @@ public final class CronSchedule implements Schedule {
     public @Nullable Due due(JobRecord job, ScheduleRecord record, Situation situation) {
         long time = nextTime(record);
         long now = situation.now();
-        return time > now || situation.runs().latest(times, job, now).holdsBack(time, situation.gapEnd())
+        return time > now
+                        || situation.runs().latest(times, job, now).holdsBack(time, situation.gapEnd())
+                        || PreviousRuns.awaitsRerun(job, key(), times.after(time) - time, now)
                 ? null
                 : new Due(time, isExpired(time, record, situation) ? Trigger.CATCH_UP : Trigger.SCHEDULE, time);
     }

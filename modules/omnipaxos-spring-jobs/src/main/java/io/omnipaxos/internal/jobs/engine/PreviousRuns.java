@@ -39,6 +39,16 @@ final class PreviousRuns {
         }
     }
 
+    /** Whether a due time must wait for a rerun. Like a late run, a rerun is overlapped only once it has lasted for one interval. */
+    static boolean awaitsRerun(JobRecord job, String schedule, long interval, long now) {
+        return job.runs().stream()
+                .filter(RunRecord::isRunning)
+                .map(RunRecord::claim)
+                .anyMatch(claim -> claim.trigger() == RunRecord.Trigger.RERUN
+                        && claim.schedule().equals(schedule)
+                        && Math.abs(now - claim.startedAt()) < interval);
+    }
+
     void observe(JobRecord job, long now) {
         for (RunRecord run : job.runs()) {
             if (run.isRunning() && lastSeen.put(run.id(), now) == null) {
