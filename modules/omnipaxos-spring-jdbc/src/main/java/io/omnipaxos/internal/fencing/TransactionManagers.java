@@ -140,7 +140,8 @@ final class TransactionManagers {
                 LOGGER.warn(
                         "The method {} is not fenced despite omnipaxos.fencing.all-methods, because it is reactive or suspending. If it"
                                 + " writes to a database, move each transaction to a blocking method of another bean, with @Transactional and"
-                                + " @LeaderOnly or @Exclusive. To avoid this warning, replace the property with fenced = true on such methods",
+                                + " @LeaderOnly or @Exclusive. To avoid this warning, remove the property, and set fenced = true on every"
+                                + " blocking method that writes, but not on this one",
                         method);
             }
             return isRequired ? cannotFenceReactive(method, "it is reactive or suspending") : List.of();
