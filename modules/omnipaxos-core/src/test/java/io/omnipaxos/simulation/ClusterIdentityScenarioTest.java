@@ -235,6 +235,17 @@ class ClusterIdentityScenarioTest {
     }
 
     @Test
+    void recoveryIsAdvisedOnlyOnceNoQuorumResponds() {
+        write();
+        play("0 crash 3");
+        run.simulation().runUntil(() -> status(1).advice() != null, Duration.ofSeconds(5));
+        assertThat(status(1).advice()).contains("A quorum responds").doesNotContain("recovery");
+
+        play("0 crash 2; 5000 read 1");
+        assertThat(status(1).advice()).contains("omnipaxos.recovery.survivor=");
+    }
+
+    @Test
     void diskLostDuringTheBootstrapOfTwoNodesIsRepairedByTheAdvice() {
         assertThat(Scenario.random(1_000_004_005_943L).violation()).isNull();
     }

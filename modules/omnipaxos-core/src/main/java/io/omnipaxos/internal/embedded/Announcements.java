@@ -284,7 +284,7 @@ final class Announcements implements FeatureLevels.Members {
     private static void checkRelease(long pid, Peer peer, int level) {
         boolean tooOld = peer.latest == null ? peer.unanswered > ATTEMPTS : peer.latest.supportedLevel() < level;
         if (tooOld && !peer.refused) {
-            LOG.error("{}", FeatureLevels.refusal(pid, level));
+            LOG.error("{}", FeatureLevels.refusal(pid, level, peer.latest != null));
         }
         peer.refused = tooOld;
     }

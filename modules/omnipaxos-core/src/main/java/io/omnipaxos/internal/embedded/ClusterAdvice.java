@@ -5,6 +5,7 @@ import io.omnipaxos.node.ClusterStatus;
 import io.omnipaxos.replica.Clearance;
 import io.omnipaxos.replica.ReplicaStatus;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -16,6 +17,10 @@ final class ClusterAdvice {
 
     private static final String FIRST_START =
             "In a new cluster, this is normal until the other nodes have started. Otherwise, check their volumes and the network";
+
+    private static final String QUORUM_RESPONDS =
+            "A quorum responds, so keep the storage of all nodes. If other nodes have a leader, check peers[].error at the endpoint, and whether"
+                    + " another process has the same pid, as on a cloned machine: stop the one that is not at the URL in omnipaxos.peers";
 
     private ClusterAdvice() {}
 
@@ -39,15 +44,21 @@ final class ClusterAdvice {
 
     /** @param membership what a pending membership change waits for, or null */
     static ClusterStatus status(
-            long pid, UUID storage, ReplicaView view, boolean storageHangs, @Nullable String membership) {
+            long pid,
+            UUID storage,
+            ReplicaView view,
+            boolean storageHangs,
+            Predicate<ReplicaStatus> quorumResponds,
+            @Nullable String membership) {
         ReplicaStatus replica = view.status();
         Clearance clearance = view.clearance();
         if (replica == null || clearance == null) {
             return ClusterStatus.NONE;
         }
         ClusterIdentity identity = view.node().clusterIdentity();
-        Advice leaderless =
-                storageHangs || view.leader() == null ? ofLeaderless(pid, storage, view, storageHangs) : null;
+        Advice leaderless = storageHangs || view.leader() == null
+                ? ofLeaderless(pid, storage, view, storageHangs, quorumResponds)
+                : null;
         return new ClusterStatus(
                 identity,
                 survivorId(pid, storage, replica, identity),
@@ -61,7 +72,8 @@ final class ClusterAdvice {
     }
 
     /** Returns null until the replica has started. */
-    static @Nullable Advice ofLeaderless(long pid, UUID storage, ReplicaView view, boolean storageHangs) {
+    static @Nullable Advice ofLeaderless(
+            long pid, UUID storage, ReplicaView view, boolean storageHangs, Predicate<ReplicaStatus> quorumResponds) {
         ReplicaStatus replica = view.status();
         Clearance clearance = view.clearance();
         if (replica == null || clearance == null) {
@@ -77,6 +89,9 @@ final class ClusterAdvice {
         if (restriction != null) {
             boolean normal = empty && clearance.level() == Clearance.Level.DISCOVERING;
             return new Advice(restriction, normal ? Level.INFO : Level.WARN, restriction);
+        }
+        if ((!empty || isReplaced(pid, replica)) && quorumResponds.test(replica)) {
+            return Advice.warning(QUORUM_RESPONDS);
         }
         boolean restored =
                 identity != null && identity.baseIndex() > 0 && replica.acceptedIndex() == identity.baseIndex();

@@ -82,6 +82,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     private final Restoration restoration;
     private final EmbeddedApplier applier;
     private final LeaderlessWatch leaderlessWatch;
+    private final QuorumWatch quorumWatch;
     private final PersistentMessage<String> conflicts;
     private final PersistentMessage<ClusterAdvice.Advice> advice;
     private final PersistentMessage<String> storageWarning;
@@ -161,6 +162,7 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.applier = new EmbeddedApplier(runtime, loop, storage, snapshotReader, applyTimeout);
         this.drainWait = new LeaderDrainWait(settings, answers);
         this.syncWatch = new SyncWatch(applyTimeout);
+        this.quorumWatch = new QuorumWatch(settings.pid(), settings.electionTimeout());
         this.diskWatch = new LaggingDiskWatch(settings, view);
         this.conflicts = new PersistentMessage<>(settings.electionTicks(), this::reportConflict);
         this.advice = new PersistentMessage<>(
@@ -334,10 +336,16 @@ final class EmbeddedLog implements Log, Notice.Visitor {
 
     @Override
     public ClusterStatus clusterStatus() {
-        return ClusterAdvice.status(settings.pid(), storageId, view, storageHangs(), changes.advice());
+        return ClusterAdvice.status(
+                settings.pid(), storageId, view, storageHangs(), this::quorumResponds, changes.advice());
+    }
+
+    private boolean quorumResponds(ReplicaStatus replica) {
+        return quorumWatch.responds(replica, transport.connections(), host.nanos());
     }
 
     private boolean passes(Envelope envelope) {
+        quorumWatch.received(envelope.from(), envelope.message(), host.nanos());
         boolean passes = announcements.passes(envelope);
         if (passes && envelope.message() instanceof LeaderHeartbeat heartbeat) {
             view.received(heartbeat);
@@ -456,7 +464,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         }
         advice.tick(
                 view.leader() == null && candidacy != LeaderlessWatch.Candidacy.ENDED
-                        ? ClusterAdvice.ofLeaderless(settings.pid(), storageId, view, storageHangs())
+                        ? ClusterAdvice.ofLeaderless(
+                                settings.pid(), storageId, view, storageHangs(), this::quorumResponds)
                         : null);
     }
 

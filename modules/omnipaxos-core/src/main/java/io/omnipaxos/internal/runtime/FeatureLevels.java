@@ -332,7 +332,7 @@ public final class FeatureLevels {
                 .forEach((pid, peer) ->
                         releases.put(pid, new FeatureStatus.Release(peer.version(), peer.supportedLevel())));
         List<String> messages = new ArrayList<>();
-        announcements.refused().forEach(pid -> messages.add(refusal(pid, level)));
+        announcements.refused().forEach(pid -> messages.add(refusal(pid, level, releases.containsKey(pid))));
         if (level < usableLevel) {
             messages.add(disabledFeatures(level));
         }
@@ -343,9 +343,12 @@ public final class FeatureLevels {
                 messages.isEmpty() ? null : String.join(". ", messages));
     }
 
-    public static String refusal(long pid, int level) {
+    public static String refusal(long pid, int level, boolean announced) {
         return "Node " + pid + " is refused: it does not announce support for feature level " + level
-                + ". Start it with release " + LibraryVersion.VALUE + " or later; it can keep its storage";
+                + (announced
+                        ? ". Start"
+                        : ". Its responses may go to another process with the same pid as this node: stop the duplicate. If it runs release 0.2.0 or earlier, start")
+                + " it with release " + LibraryVersion.VALUE + " or later; it can keep its storage";
     }
 
     private String disabledFeatures(int level) {

@@ -40,6 +40,7 @@ public final class PeerLink {
 
     private static final Duration QUIET = Duration.ofMinutes(1);
     private static final int MOST_WARNINGS = 8;
+    private static final int DUPLICATE_ALTERNATIONS = 8;
 
     private static final String BUSY_PORT =
             ". If that node runs, and this is its application's port, all request threads may be busy: set omnipaxos.transport.port";
@@ -67,6 +68,11 @@ public final class PeerLink {
     private volatile boolean asks;
 
     private @Nullable String peerBoot;
+
+    /** Whether a request has come from another process than the last response. */
+    private boolean heardOther;
+
+    private int alternations;
     private @Nullable Long lastContact;
     private @Nullable Duration roundTrip;
     /** When which words were last warned with, the oldest first: two faults may take turns. */
@@ -242,8 +248,9 @@ public final class PeerLink {
     }
 
     /** The peer sent something by itself. */
-    public synchronized void heard() {
+    public synchronized void heard(String boot) {
         lastContact = nanoTime.getAsLong();
+        heardOther |= !boot.equals(peerBoot);
     }
 
     /**
@@ -262,6 +269,7 @@ public final class PeerLink {
                 // On the other lane the peer's disk is in it.
                 roundTrip = Duration.ofNanos(roundTripNanos);
             }
+            watchForDuplicate(boot);
             peerBoot = boot;
             errors.remove(lane);
             failing = false;
@@ -306,6 +314,19 @@ public final class PeerLink {
                     peer,
                     peer);
         }
+    }
+
+    /** After a restart, only a few late requests of the former process alternate with the responses of the new one. */
+    private void watchForDuplicate(String boot) {
+        if (!boot.equals(peerBoot)) {
+            alternations = 0;
+        } else if (heardOther && ++alternations >= DUPLICATE_ALTERNATIONS && mayWarn("duplicate")) {
+            logger.warn(
+                    "Node {}: two processes run with the same pid {}. Stop the duplicate, which is not at the URL in omnipaxos.peers",
+                    settings.pid(),
+                    peer);
+        }
+        heardOther = false;
     }
 
     /** A request failed. */

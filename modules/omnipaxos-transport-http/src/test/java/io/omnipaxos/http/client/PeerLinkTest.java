@@ -55,6 +55,23 @@ class PeerLinkTest {
     }
 
     @Test
+    void aSecondProcessWithThePidOfAPeerIsReportedButRestartsAreNot() {
+        for (int boot = 1; boot < 20; boot++) {
+            link.heard("boot " + boot);
+            link.answered(Lane.HEARTBEAT, "boot " + boot, 1);
+            link.heard("boot " + (boot - 1));
+            link.answered(Lane.HEARTBEAT, "boot " + boot, 1);
+        }
+        assertThat(output.text()).doesNotContain("same pid");
+
+        for (int round = 0; round < 20; round++) {
+            link.heard("clone");
+            link.answered(Lane.HEARTBEAT, "original", 1);
+        }
+        assertThat(output.text()).containsOnlyOnce("two processes run with the same pid 2");
+    }
+
+    @Test
     void aTlsAlertInsteadOfAResponseIsNamedWithTheFix() {
         IOException alert =
                 new IOException("Invalid protocol version; error at offset 0: <[0x15][0x03][0x03][0x00][0x02][0x02]P>");

@@ -1,0 +1,58 @@
+package io.omnipaxos.internal.embedded;
+
+import io.omnipaxos.internal.prose.PeerErrors;
+import io.omnipaxos.message.ElectionMessage.HeartbeatReply;
+import io.omnipaxos.message.ElectionMessage.Vote;
+import io.omnipaxos.message.LearningMessage.Decided;
+import io.omnipaxos.message.Message;
+import io.omnipaxos.replica.ReplicaStatus;
+import io.omnipaxos.transport.PeerConnection;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tells a lost quorum from one that responds. Reaching a peer does not suffice, because it may have lost its disk. Thread-safe. */
+final class QuorumWatch {
+
+    private final long pid;
+    private final long recentNanos;
+
+    /** When each peer last responded in an election, which only a voting storage does. */
+    private final Map<Long, Long> voted = new ConcurrentHashMap<>();
+
+    private final Map<Long, Long> sentLog = new ConcurrentHashMap<>();
+
+    QuorumWatch(long pid, Duration electionTimeout) {
+        this.pid = pid;
+        this.recentNanos = electionTimeout.multipliedBy(4).toNanos();
+    }
+
+    void received(long from, Message message, long now) {
+        if (message instanceof HeartbeatReply || message instanceof Vote) {
+            voted.put(from, now);
+        } else if (message instanceof Decided) {
+            sentLog.put(from, now);
+        }
+    }
+
+    /** A running peer also counts if it rejects this node, or if the log that this node requests goes to another process. */
+    boolean responds(ReplicaStatus replica, Map<Long, PeerConnection> connections, long now) {
+        boolean learns = replica.phase() == ReplicaStatus.Phase.LEARNING;
+        int count = replica.eligible() ? 1 : 0;
+        for (long peer : replica.configuration().peersOf(pid)) {
+            PeerConnection connection = connections.getOrDefault(peer, PeerConnection.UNTRIED);
+            if (PeerErrors.isRefusal(connection.error())
+                    || (learns
+                            ? connection.reachable() && !isRecent(sentLog, peer, now)
+                            : isRecent(voted, peer, now))) {
+                count++;
+            }
+        }
+        var quorums = replica.configuration().quorums();
+        return count >= Math.max(quorums.read(), quorums.write());
+    }
+
+    private boolean isRecent(Map<Long, Long> times, long peer, long now) {
+        return now - times.getOrDefault(peer, now - recentNanos) < recentNanos;
+    }
+}
