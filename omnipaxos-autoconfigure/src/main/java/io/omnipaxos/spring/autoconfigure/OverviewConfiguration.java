@@ -10,9 +10,11 @@ import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -46,11 +48,13 @@ class OverviewConfiguration {
             StuckLocks omniPaxosStuckLocks,
             RunOnceRecords omniPaxosRunOnceRecords,
             LeaderTasks omniPaxosLeaderTasks,
+            ObjectProvider<StorageFactory> omniPaxosStorageFactory,
             ObjectProvider<ScheduledJobs> omniPaxosScheduledJobs,
             ObjectProvider<LeaderLifecycles> omniPaxosLeaderLifecycles,
             ObjectProvider<Overview.WriteAccess> omniPaxosWriteAccess) {
         LeaderLifecycles lifecycles = omniPaxosLeaderLifecycles.getIfAvailable();
         Overview.WriteAccess access = omniPaxosWriteAccess.getIfAvailable();
+        StorageFactory storage = omniPaxosStorageFactory.getIfUnique();
         return new Overview(new Overview.Sources(
                 omniPaxosNode::status,
                 omniPaxosDerivedSettings.properties().mode() != OmniPaxosProperties.Mode.DATABASE,
@@ -62,6 +66,7 @@ class OverviewConfiguration {
                 omniPaxosRunOnceRecords,
                 lifecycles == null ? List::of : lifecycles::problems,
                 omniPaxosLeaderTasks::status,
+                () -> Optional.ofNullable(PropertiesStorage.problem(storage)),
                 access != null && access.permitted(),
                 Clock.systemUTC()));
     }

@@ -17,9 +17,11 @@ import io.omnipaxos.storage.memory.MemoryStorage;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.util.ClassUtils;
 
 /** The storage that the properties name. */
@@ -51,12 +53,12 @@ final class PropertiesStorage {
             PeerAddressChecks.elsewhere(connectionDetails).ifPresent(peer -> refuse(directory, peer));
         }
         FileStorageSettings files = FileStorageSettings.of(directory, node.clusterId(), node.pid());
-        return () -> {
+        StorageFactory opener = () -> {
             if (mayBeEmptied) {
                 LOGGER.warn(
                         "Node {} has its files in {}, below the temporary directory, which the system may empty at"
-                                + " any time; set omnipaxos.storage.directory to a persistent directory for anything"
-                                + " but a trial",
+                                + " any time. For anything but a trial, stop the node, move the files to a persistent directory,"
+                                + " and name it in omnipaxos.storage.directory",
                         node.pid(),
                         directory);
             } else {
@@ -71,6 +73,24 @@ final class PropertiesStorage {
             }
             return storage;
         };
+        return CloudPlatform.KUBERNETES.isActive(cluster.context().getEnvironment())
+                ? new InPod(opener, directory)
+                : opener;
+    }
+
+    /** Returns why an open storage does not outlast its pod, or null. */
+    static @Nullable String problem(@Nullable StorageFactory factory) {
+        return factory instanceof InPod files ? PodVolumes.problem(files.directory()) : null;
+    }
+
+    private record InPod(StorageFactory opener, Path directory) implements StorageFactory {
+
+        @Override
+        public Storage open() {
+            Storage storage = opener.open();
+            Optional.ofNullable(problem(this)).ifPresent(LOGGER::warn);
+            return storage;
+        }
     }
 
     /** The stored membership holds, because a member whose settings are missing must not lead beside its cluster. */
@@ -105,11 +125,11 @@ final class PropertiesStorage {
                                         + " which none is primary",
                                 "Leave Spring Boot's DataRedisAutoConfiguration in place and set"
                                         + " spring.data.redis.host, mark one RedisConnectionFactory as @Primary, or remove"
-                                        + " omnipaxos.storage.type.")
+                                        + " omnipaxos.storage.type if the log was never stored in Redis.")
                         : new StartupFault(
                                 "omnipaxos.storage.type is redis, but Spring Data Redis is not on the class path",
                                 "Add org.springframework.boot:spring-boot-starter-data-redis, or remove"
-                                        + " omnipaxos.storage.type.")));
+                                        + " omnipaxos.storage.type if the log was never stored in Redis.")));
     }
 
     private static StorageFactory memory(DerivedSettings settings, NodeSettings node) {

@@ -67,7 +67,7 @@ final class NodeProblems {
         return available < needed ? count + ", and a quorum needs " + needed : "";
     }
 
-    private static Problem cluster(Severity severity, String message, @Nullable Node node) {
+    static Problem cluster(Severity severity, String message, @Nullable Node node) {
         return Problem.of(Kind.CLUSTER, severity, message, null).onNode(node);
     }
 

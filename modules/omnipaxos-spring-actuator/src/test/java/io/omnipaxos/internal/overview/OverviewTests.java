@@ -131,6 +131,7 @@ class OverviewTests {
                 once,
                 () -> components,
                 List::of,
+                Optional::empty,
                 false,
                 Clock.fixed(NOW, ZoneOffset.UTC)));
     }
