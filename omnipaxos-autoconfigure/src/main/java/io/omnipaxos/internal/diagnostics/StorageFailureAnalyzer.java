@@ -10,14 +10,16 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 /** Shows why the storage could not be opened. */
 public final class StorageFailureAnalyzer extends AbstractFailureAnalyzer<StorageException> {
 
-    private static final String OWNER =
-            "If it is in use, this node is already running, or another one has the same pid: stop the other"
-                    + " process, or give each node its own omnipaxos.pid. If another application was started in"
-                    + " the same working directory, give each application its own omnipaxos.cluster-id. Where this"
-                    + " process has several Spring contexts, let their parent have the node, with"
-                    + " @ImportAutoConfiguration(OmniPaxosAutoConfiguration.class). If it belongs to another node"
-                    + " or cluster, name a dedicated directory in omnipaxos.storage.directory. Do not delete a"
-                    + " corrupt directory while the cluster runs without reading how a member is replaced.";
+    private static final String KEEP =
+            "Follow the first step above that applies. Keep the files unless its condition is met: an empty directory can start a second, empty cluster.";
+
+    private static final String IN_USE =
+            "To run several replicas, stop the other process. Then start all with the same omnipaxos.peers"
+                    + " and give each node its own omnipaxos.pid, beginning with the existing one (by default 1). Or use"
+                    + " omnipaxos.mode=database on all, and move the data with a backup. Another pid or directory alone creates a second leader."
+                    + " Where this process has several Spring contexts, let their parent have the node, with"
+                    + " @ImportAutoConfiguration(OmniPaxosAutoConfiguration.class). Only if this is another application, give it"
+                    + " its own omnipaxos.cluster-id. Where omnipaxos.storage.directory is set, it must differ for each node.";
 
     /** Where all disks are full at once, an empty directory for each node would be a new cluster. */
     private static final String DISK =
@@ -44,7 +46,9 @@ public final class StorageFailureAnalyzer extends AbstractFailureAnalyzer<Storag
         }
         return new FailureAnalysis(
                 "The storage of the node could not be opened: " + cause.getMessage(),
-                cause.getCause() == null ? OWNER : DISK,
+                cause.getCause() != null
+                        ? DISK
+                        : String.valueOf(cause.getMessage()).contains(" is in use ") ? IN_USE : KEEP,
                 cause);
     }
 }

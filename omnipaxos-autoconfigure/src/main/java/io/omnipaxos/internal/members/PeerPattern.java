@@ -29,6 +29,11 @@ final class PeerPattern {
     private static final int POD_PORT = 7400;
     private static final String PORT = "omnipaxos.transport.port";
 
+    /** The other hosts have started, and their storages belong to their present pids. */
+    private static final String RENUMBER =
+            " Only if the cluster has no data to keep, stop all nodes, empty their storage, and renumber them in "
+                    + URL_PATTERN + ": {pid} starts at 1, and {ordinal} at 0.";
+
     private final Binder binder;
     private final DerivedProperties properties;
     private final String hostName;
@@ -55,14 +60,14 @@ final class PeerPattern {
                     configuredPid().orElseGet(() -> pattern.pidOf(hostName).orElse(1))));
         }
         long pid = pid(pattern);
+        checkNoJoin();
         boolean changes = binder.bind("omnipaxos.configuration-id", Long.class).orElse(1L) > 1;
         if (pid > size && !changes) {
             throw refusal(
                     "This is node " + pid + ", but " + CLUSTER_SIZE + " is " + size,
                     "Run only " + size
-                            + " nodes. If the hosts are numbered from 1, as with ordinals.start, use {pid} in "
-                            + URL_PATTERN + ". To add members, raise " + CLUSTER_SIZE
-                            + " and omnipaxos.configuration-id on all nodes.");
+                            + " nodes. If a StatefulSet has ordinals.start, set it to 0. To add members, raise "
+                            + CLUSTER_SIZE + " and omnipaxos.configuration-id on all nodes." + RENUMBER);
         }
         derivePeers(pattern, size);
         // Not with the first configuration, whose bootstrap would then wait for all members instead of a quorum.
@@ -92,13 +97,17 @@ final class PeerPattern {
                             + (text == null ? " is missing, but " + URL_PATTERN + " is set" : " is '" + text + "'"),
                     "Set " + CLUSTER_SIZE + " to the number of members, from 1 to " + MAX_SIZE + ", usually 3 or 5.");
         }
+        return size;
+    }
+
+    /** Follows the derivation of the pid, or the validation of the properties would ask for a new one first. */
+    private void checkNoJoin() {
         if (properties.written("omnipaxos.join") != null) {
             throw refusal(
                     "omnipaxos.join cannot be combined with " + CLUSTER_SIZE,
                     "Remove omnipaxos.join. To add members, raise " + CLUSTER_SIZE
                             + " and omnipaxos.configuration-id on all nodes.");
         }
-        return size;
     }
 
     private UrlPattern patternOf(@Nullable Pod pod) {
@@ -152,7 +161,8 @@ final class PeerPattern {
         if (ofHost.orElse(0) < 1) {
             throw refusal(
                     "Host '" + hostName + "' is none of the members in " + pattern.text(),
-                    "Set omnipaxos.pid, or name each host as in its URL. {pid} starts at 1, and {ordinal} at 0.");
+                    "Name each host as in its URL. Set omnipaxos.pid on a host that its URL reaches under another name."
+                            + RENUMBER);
         }
         properties.setDefault("omnipaxos.pid", ofHost.getAsLong());
         return ofHost.getAsLong();
@@ -180,8 +190,8 @@ final class PeerPattern {
                 throw refusal(
                         "omnipaxos.peers." + key + " is " + url + ", but " + CLUSTER_SIZE + " describes " + size
                                 + " members at " + pattern.text(),
-                        "Remove either omnipaxos.peers or " + CLUSTER_SIZE + ". If the URLs differ, set " + URL_PATTERN
-                                + ".");
+                        "Remove omnipaxos.peers. If the URLs differ, set " + URL_PATTERN + ". Remove " + CLUSTER_SIZE
+                                + " instead only if the cluster has never run with it.");
             }
         });
         LongStream.rangeClosed(1, size)

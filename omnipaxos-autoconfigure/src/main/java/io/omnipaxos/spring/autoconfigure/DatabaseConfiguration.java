@@ -88,8 +88,12 @@ class DatabaseConfiguration {
             throw new OmniPaxosStartupException(
                     List.of(
                             new StartupFault(
-                                    "omnipaxos.mode=database needs Spring JDBC and one DataSource",
-                                    "Add spring-boot-starter-jdbc and a driver, and set spring.datasource.url. Among several data sources, mark one with @OmniPaxosDataSource.")));
+                                    "omnipaxos.mode=database needs Spring JDBC and one DataSource"
+                                            + (context.getEnvironment().containsProperty("spring.datasource.url")
+                                                    ? ", and spring.datasource.url has not selected one"
+                                                    : ""),
+                                    "Add spring-boot-starter-jdbc and a driver, and set spring.datasource.url. Among several data sources, mark one with @OmniPaxosDataSource."
+                                            + " With R2DBC, Spring Boot creates no DataSource: declare one with @Bean(defaultCandidate = false) @OmniPaxosDataSource, which leaves your transactions unchanged.")));
         }
         // An ObjectProvider records no dependency, but the data source must outlive the node.
         ConfigurableListableBeanFactory beans = context.getBeanFactory();

@@ -54,8 +54,8 @@ record DefaultCluster(ApplicationContext context) {
             } else if (!owner.equals(application)) {
                 LOGGER.warn(
                         "The files in {} belong to application '{}', but this is '{}', so both share their run-once work, job records"
-                                + " and maps. Give this application its own omnipaxos.cluster-id, and its own omnipaxos.storage.directory if that"
-                                + " is set. If it was only renamed, set omnipaxos.cluster-id={}",
+                                + " and maps. If it was only renamed, set omnipaxos.cluster-id={}. Only if it is another application, give it"
+                                + " its own omnipaxos.cluster-id, and its own omnipaxos.storage.directory if that is set",
                         directory,
                         owner,
                         application,

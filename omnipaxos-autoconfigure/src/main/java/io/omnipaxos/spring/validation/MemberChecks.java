@@ -58,8 +58,8 @@ public final class MemberChecks {
                         name
                                 + " has a URL, but it is not an OmniPaxos property, and there are no peers: this"
                                 + " node would be a cluster of its own",
-                        "Name each peer by its pid, as in OMNIPAXOS_PEERS_2 or omnipaxos.peers.2, or remove the"
-                                + " variable."));
+                        "Name each peer by its pid, as in OMNIPAXOS_PEERS_2 or omnipaxos.peers.2. Remove the"
+                                + " variable only if a single instance runs."));
     }
 
     /** Where there are no peers, that is this node itself. */

@@ -108,8 +108,8 @@ class PeerPatternTests {
             app-1     | cluster-size=1                                       | raise omnipaxos.cluster-size and omnipaxos.configuration-id
             app-1     | cluster-size=3 pid=1                                 | Remove omnipaxos.pid
             app-1     | cluster-size=3 join=http://app-0                     | Remove omnipaxos.join
-            app-1     | cluster-size=3 peers.1=http://other-0.app-peers:7400 | Remove either omnipaxos.peers
-            app-1     | cluster-size=3 peers.4=http://app-3.app-peers:7400   | Remove either omnipaxos.peers
+            app-1     | cluster-size=3 peers.1=http://other-0.app-peers:7400 | Remove omnipaxos.peers
+            app-1     | cluster-size=3 peers.4=http://app-3.app-peers:7400   | Remove omnipaxos.peers
             app-5f7b9 | cluster-size=3                                       | omnipaxos.mode=database
             web-1     | cluster-size=3 peer-url-pattern=http://web-{n}       | Write for example
             web-1     | cluster-size=3 peer-url-pattern=web-{pid}:7400       | Write for example

@@ -423,7 +423,7 @@ class OmniPaxosAutoConfigurationTests {
     void showsWhyTheStorageCouldNotBeOpened() {
         withTestNode.withBean(Broken.class).run(context -> {
             FailureAnalysis analysis = OmniPaxosPropertiesTests.analysis(context);
-            assertThat(analysis.getDescription()).contains("could not be opened: locked by process 7");
+            assertThat(analysis.getDescription()).contains("could not be opened: it is in use by process 7");
             assertThat(analysis.getAction())
                     .contains("each node its own omnipaxos.pid", "another application", "its own omnipaxos.cluster-id");
         });
@@ -572,7 +572,7 @@ class OmniPaxosAutoConfigurationTests {
 
     static class Broken {
         Broken() {
-            throw new StorageException("locked by process 7");
+            throw new StorageException("it is in use by process 7");
         }
     }
 

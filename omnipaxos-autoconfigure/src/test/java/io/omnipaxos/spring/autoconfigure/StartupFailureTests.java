@@ -166,7 +166,7 @@ class StartupFailureTests {
             shows(
                     contextRunner,
                     "could not be opened.*is in use by another process, or by another storage of this one",
-                    "dedicated directory in omnipaxos.storage.directory");
+                    "start all with the same omnipaxos.peers");
         });
     }
 
@@ -199,7 +199,7 @@ class StartupFailureTests {
         shows(
                 contextRunner.withPropertyValues("omnipaxos.pid=2"),
                 "belongs to the node with pid 1, but this node is configured with pid 2",
-                "dedicated directory in omnipaxos.storage.directory");
+                "Keep the files");
     }
 
     @Test
@@ -209,7 +209,7 @@ class StartupFailureTests {
         shows(
                 contextRunner.withPropertyValues("omnipaxos.cluster-id=other"),
                 "belongs to the cluster 'omnipaxos', but this node is configured for 'other'",
-                "dedicated directory in omnipaxos.storage.directory");
+                "Keep the files");
     }
 
     @Test
@@ -220,7 +220,7 @@ class StartupFailureTests {
             channel.write(ByteBuffer.wrap("no header".getBytes(StandardCharsets.US_ASCII)), 0);
         }
 
-        shows(contextRunner, "could not be opened.*" + damaged, "Do not delete a corrupt directory");
+        shows(contextRunner, "could not be opened.*" + damaged, "Keep the files");
     }
 
     /** The system may empty it, and a node that forgets its promises breaks the cluster. */

@@ -211,6 +211,8 @@ class H2DatabaseModeTests extends DatabaseModeContract {
     @Test
     void reportsUnusableSettings() {
         runner.run(context -> assertThat(context).getFailure().hasStackTraceContaining("one DataSource"));
+        runner.withPropertyValues("spring.datasource.url=jdbc:h2:mem:unused")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("has not selected one"));
         assertThat(faultOf("pool=1").action()).contains("maximumPoolSize");
         assertThatThrownBy(() -> start("omnipaxos.database.table-prefix=my-app"))
                 .hasStackTraceContaining("unquoted SQL name");

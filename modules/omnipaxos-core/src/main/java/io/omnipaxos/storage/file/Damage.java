@@ -31,8 +31,8 @@ final class Damage extends StorageException {
     /** An older copy is no way out: it has forgotten promises, and the cluster may have decided upon them. */
     static String remedy(Path directory) {
         return "Writes that this node acknowledged may be lost, so it does not start. If the original files are"
-                + " not available, delete " + directory
-                + " and start the node again: as long as the others are a quorum, they detect the data loss, bring"
-                + " the node up to date and readmit it. Do not restore an older copy, because that cannot be detected";
+                + " not available and the other nodes have a leader, delete " + directory
+                + " and start the node again: they bring it up to date and readmit it. Otherwise follow the advice in their logs, or restore a"
+                + " backup. Do not restore an older copy of the files, because that cannot be detected";
     }
 }

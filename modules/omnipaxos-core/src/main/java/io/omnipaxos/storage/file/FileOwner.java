@@ -36,14 +36,16 @@ record FileOwner(UUID identity, String clusterId, long pid) {
      */
     void checkConfigured(FileStorageSettings settings, Path file) {
         if (!clusterId.equals(settings.clusterId())) {
-            throw new StorageException("the file " + file + " belongs to the cluster '" + clusterId
-                    + "', but this node is configured for '" + settings.clusterId()
-                    + "'; correct the cluster id, or give this node a directory of its own");
+            throw new StorageException(
+                    "the file " + file + " belongs to the cluster '" + clusterId
+                            + "', but this node is configured for '" + settings.clusterId()
+                            + "'; restore the former cluster id. Only for another application, or if the cluster of this node's peers has the configured id and a leader, use an empty directory");
         }
         if (pid != settings.pid()) {
-            throw new StorageException("the file " + file + " belongs to the node with pid " + pid
-                    + ", but this node is configured with pid " + settings.pid()
-                    + "; correct the pid, or give this node a directory of its own");
+            throw new StorageException(
+                    "the file " + file + " belongs to the node with pid " + pid
+                            + ", but this node is configured with pid " + settings.pid()
+                            + "; restore the former pid, or the peer-url-pattern that it came from. Only if this node has peers, and their cluster has a leader or no data yet, use an empty directory");
         }
     }
 

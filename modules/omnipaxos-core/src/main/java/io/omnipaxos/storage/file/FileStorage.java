@@ -144,7 +144,7 @@ public final class FileStorage implements Storage {
         if (lock == null) {
             throw new StorageException("the storage directory " + directory
                     + " is in use by another process, or by another storage of this one; stop the process or storage"
-                    + " that uses it, or give this node a directory of its own");
+                    + " that uses it");
         }
         return lock;
     }

@@ -119,8 +119,8 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
             throw Schema.fault(
                     "The default cluster-id in this database belongs to application '" + stored.application()
                             + "', but this is '" + application + "'",
-                    "Give this application its own omnipaxos.cluster-id. If it was only renamed, set omnipaxos.cluster-id="
-                            + cluster + ".");
+                    "If it was only renamed, set omnipaxos.cluster-id=" + cluster
+                            + ". Only if it is another application, give it its own omnipaxos.cluster-id.");
         }
         return stored.row();
     }

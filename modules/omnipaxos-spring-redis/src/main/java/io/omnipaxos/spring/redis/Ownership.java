@@ -189,7 +189,8 @@ final class Ownership {
             if (!now.beat.equals(first.beat) || !now.owner.equals(first.owner)) {
                 throw new RedisStorageException(
                         "the storage " + settings.keys() + " is in use by another process: " + now.owner,
-                        "Stop that process, or give this node a unique pid or omnipaxos.storage.redis.key-prefix",
+                        "Stop that process. For several replicas, set the same omnipaxos.peers on all, and give each a unique pid."
+                                + " Only if this is another application, give it its own omnipaxos.storage.redis.key-prefix",
                         null);
             }
         }

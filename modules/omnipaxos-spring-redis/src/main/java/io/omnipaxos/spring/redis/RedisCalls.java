@@ -154,7 +154,7 @@ final class RedisCalls implements AutoCloseable {
         } else if (all.contains("OTHEROWNER")) {
             return new RedisStorageException(
                     "the storage " + prefix + " was taken over by another process",
-                    "Give each node a unique pid, and start only one process with it",
+                    "Start only one process for each pid. Several replicas need the same omnipaxos.peers, and each a unique pid",
                     true,
                     failure);
         } else if (all.contains("WENTBACK")) {
