@@ -85,6 +85,7 @@ class FaultSuiteTests {
     @ParameterizedTest
     @ValueSource(strings = {"postgresql", "mariadb"})
     @EnabledForJreRange(min = JRE.JAVA_21)
+    @Execution(ExecutionMode.SAME_THREAD)
     void virtualThreadsKeepTheirWorkThroughInterrupts(String target) throws IOException {
         assumeTrue(
                 POSTGRES.isInstalled() && new MariaDbServer().isInstalled(), "PostgreSQL or MariaDB is not installed");

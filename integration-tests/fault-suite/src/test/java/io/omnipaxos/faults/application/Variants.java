@@ -60,6 +60,14 @@ public class Variants {
             super(Variant.FENCED, ledger, transactions, environment);
         }
 
+        /** On virtual threads, a slow run would share its messages with the next one. */
+        @Override
+        @Scheduled(cron = Work.CRON)
+        @LeaderOnly(fenced = true, rerunInterrupted = true, preventOverlap = true)
+        public void outbox() throws InterruptedException {
+            super.outbox();
+        }
+
         @Override
         @Scheduled(cron = Work.CRON)
         @LeaderOnly(fenced = true)
@@ -80,6 +88,13 @@ public class Variants {
 
         UnfencedJobs(Ledger ledger, TransactionTemplate transactions, Environment environment) {
             super(Variant.UNFENCED, ledger, transactions, environment);
+        }
+
+        @Override
+        @Scheduled(cron = Work.CRON)
+        @LeaderOnly(rerunInterrupted = true, preventOverlap = true)
+        public void outbox() throws InterruptedException {
+            super.outbox();
         }
 
         @Override
