@@ -120,7 +120,7 @@ final class PeerPattern {
                             + ", as in http://app-{pid}:7400. With hostNetwork, also set omnipaxos.pid. For a Deployment, use omnipaxos.mode=database, and in a test @AutoConfigureTestLeadership.");
         }
         String scheme = properties.written("omnipaxos.transport.ssl-bundle") == null ? "http" : "https";
-        return new UrlPattern(scheme + "://" + pod.statefulSet() + "-{ordinal}." + pod.service() + ":"
+        return new UrlPattern(scheme + "://" + pod.statefulSet() + "-{ordinal}." + pod.peerDomain() + ":"
                 + binder.bind(PORT, Integer.class).orElse(POD_PORT));
     }
 

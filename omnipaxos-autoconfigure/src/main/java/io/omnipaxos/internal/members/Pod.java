@@ -41,6 +41,11 @@ public record Pod(String statefulSet, String service, String namespace, String d
                 .map(name -> new Pod(name.group(1), name.group(3), name.group(4), name.group()));
     }
 
+    /** Returns what follows a peer's host name. In a URL, the last label cannot begin with a digit. */
+    String peerDomain() {
+        return Character.isDigit(service.charAt(0)) ? domainName.substring(domainName.indexOf('.') + 1) : service;
+    }
+
     /** Differs between the StatefulSets of one namespace, and between copies in other namespaces. It is stored, so it must never change. */
     String clusterId() {
         String id = statefulSet + "-" + namespace;

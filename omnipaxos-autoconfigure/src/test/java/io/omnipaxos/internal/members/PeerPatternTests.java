@@ -39,6 +39,7 @@ class PeerPatternTests {
             # Kubernetes-managed hosts file.
             127.0.0.1\tlocalhost
             10.1.2.3\tapp-1.app-peers.shop.svc.cluster.local\tapp-1
+            10.1.2.4\t3d-1.3d-peers.shop.svc.cluster.local\t3d-1
             """;
 
     @TempDir
@@ -69,6 +70,7 @@ class PeerPatternTests {
             app-1   | transport.port=7500 transport.ssl-bundle=peers     | peers.1=https://app-0.app-peers:7500
             app-1   | pid= peers= transport.port= cluster-id=            | peers.3=http://app-2.app-peers:7400
             app-1   | peers.1=http://app-0.app-peers:7400 pid-from-hostname=true | peers.3=http://app-2.app-peers:7400
+            3d-1    | pid=2                                              | peers.1=http://3d-0.3d-peers.shop.svc.cluster.local:7400
             WEB-3   | peer-url-pattern=http://web-{pid}.internal:7400    | pid=3
             web-0   | peer-url-pattern=http://web-{ordinal}:7400         | pid=1
             web02x  | peer-url-pattern=http://web0{pid}x:7401            | transport.port=7401
