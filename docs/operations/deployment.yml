@@ -23,7 +23,7 @@ spec:
       terminationGracePeriodSeconds: 90 # the drain, and the rest of a graceful shutdown
       securityContext:
         runAsNonRoot: true
-        runAsUser: 1000
+        runAsUser: 1000 # remove this on OpenShift
         seccompProfile:
           type: RuntimeDefault
       containers:

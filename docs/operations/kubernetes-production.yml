@@ -35,7 +35,7 @@ spec:
               app: app
       securityContext:
         runAsNonRoot: true
-        runAsUser: 1000
+        runAsUser: 1000 # remove this on OpenShift
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault

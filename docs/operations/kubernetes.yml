@@ -30,7 +30,7 @@ spec:
         app: app
     spec:
       securityContext:
-        fsGroup: 1000 # lets any user of the image write to the volume
+        fsGroup: 1000 # lets any user of the image write to the volume; remove this on OpenShift
       containers:
         - name: app
           image: registry.example.com/app:1.0.0
