@@ -9,11 +9,14 @@ import io.omnipaxos.fixtures.DatabaseServer;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.PgBouncer;
 import io.omnipaxos.fixtures.PostgresServer;
+import io.omnipaxos.spring.Exclusive;
+import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -23,13 +26,17 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -83,16 +90,40 @@ class VirtualThreadTimeoutTests {
         assertLeavesNothing(POSTGRES, Unfenced.class, 5, pool -> pool);
     }
 
-    @Test
-    void statementThatCannotBeEndedIsReported(CapturedOutput output) throws SQLException {
+    @ParameterizedTest
+    @ValueSource(classes = {Unfenced.class, WithoutTransaction.class})
+    void statementThatCannotBeEndedIsReported(Class<?> job, CapturedOutput output) throws SQLException {
         timeOut(
                 MARIADB,
-                Unfenced.class,
+                job,
                 3,
                 pool -> pool,
                 () -> assertThat(waiting(MARIADB)).isPositive());
 
         assertThat(output.getAll()).containsOnlyOnce(WARNING).contains("fenced = true");
+    }
+
+    @Test
+    void interruptedCommitUnderAnUnfencedLockIsReported(CapturedOutput output) {
+        POSTGRES.execute(
+                "create table booking (id int)",
+                "create function stall() returns trigger language plpgsql as 'begin perform pg_sleep(600); return null; end'",
+                "create constraint trigger slow_commit after insert on booking initially deferred for each row execute function stall()");
+        DataSource source = new DriverManagerDataSource(POSTGRES.url(POSTGRES.administrator()));
+
+        Applications.on(source, new FakeLeadership())
+                .withBean(FakeLocks.class)
+                .withBean(Orders.class)
+                .run(context -> {
+                    Future<?> call = new VirtualThreadTaskExecutor()
+                            .submit(() -> context.getBean(Orders.class).book(new JdbcTemplate(source)));
+                    await().until(() -> !POSTGRES.query("select pid from pg_stat_activity where wait_event = 'PgSleep'")
+                            .isEmpty());
+
+                    call.cancel(true);
+
+                    await().untilAsserted(() -> assertThat(output).contains(WARNING, "Orders.book()"));
+                });
     }
 
     private static void assertLeavesNothing(
@@ -195,6 +226,30 @@ class VirtualThreadTimeoutTests {
         @Transactional
         void book() {
             booking.book();
+        }
+    }
+
+    static class WithoutTransaction {
+
+        private final Booking booking;
+
+        WithoutTransaction(Booking booking) {
+            this.booking = booking;
+        }
+
+        @LeaderOnly(job = "book", fenced = true, timeout = "200ms")
+        @Scheduled(fixedDelay = 20)
+        void book() {
+            booking.book();
+        }
+    }
+
+    static class Orders {
+
+        @Exclusive
+        @Transactional
+        void book(JdbcTemplate jdbc) {
+            jdbc.update("insert into booking values (1)");
         }
     }
 

@@ -12,6 +12,8 @@ import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.aopalliance.intercept.MethodInvocation;
@@ -32,6 +34,7 @@ public final class Fencing implements CallFencing {
     private final @Nullable FencingSettings settings;
     private final @Nullable TransactionManagers managers;
 
+    private final Set<FencedMethod> reportedInterrupts = ConcurrentHashMap.newKeySet();
     private volatile boolean hasTasks;
     private volatile Runnable onUse = () -> {};
 
@@ -136,7 +139,8 @@ public final class Fencing implements CallFencing {
             throws Throwable {
         FencedMethod method = FencedMethod.of(invocation);
         if (!applies(method, method.withLock()) || settings == null) {
-            return invocation.proceed();
+            // This call includes the commit, after which the lock is released.
+            return proceedAndReportInterrupt(invocation, invocation::proceed);
         }
         Resource resource = Resource.of(settings.clusterId(), Resource.Kind.LOCK, lock.key());
         Grant grant = new Grant(settings, resource, GrantedLock.tokenOf(lock), lock::leaseState, run);
@@ -164,15 +168,24 @@ public final class Fencing implements CallFencing {
 
     @Override
     public @Nullable Object proceedToMethod(MethodInvocation invocation, Continuation method) throws Throwable {
-        if (managers == null) {
-            return method.proceed();
-        }
+        TransactionManagers known = managers;
+        return proceedAndReportInterrupt(
+                invocation,
+                known == null || Grant.current().isEmpty()
+                        ? method
+                        : () -> FencedCall.proceedToMethod(method, FencedMethod.of(invocation), known));
+    }
+
+    private @Nullable Object proceedAndReportInterrupt(MethodInvocation invocation, Continuation work)
+            throws Throwable {
         try {
-            return Grant.current().isEmpty()
-                    ? method.proceed()
-                    : FencedCall.proceedToMethod(method, FencedMethod.of(invocation), managers);
+            return work.proceed();
         } catch (Exception failure) {
-            StatementCancellation.warnIfMissing(FencedMethod.of(invocation), failure);
+            if (managers != null
+                    && StatementCancellation.isMissingAfter(failure)
+                    && reportedInterrupts.add(FencedMethod.of(invocation))) {
+                StatementCancellation.warnOfMissing(FencedMethod.of(invocation));
+            }
             throw failure;
         }
     }

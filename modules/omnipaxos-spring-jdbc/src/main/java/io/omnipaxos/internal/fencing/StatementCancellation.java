@@ -22,19 +22,21 @@ record StatementCancellation(Connection physical, Runnable request) {
     private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
     private static final int WAIT_SECONDS = 1;
 
-    /** Warns once for each method that is not fenced, if an interrupt has left its statement on the server. */
-    static void warnIfMissing(FencedMethod method, Exception failure) {
-        if (VirtualThreads.isCurrent()
+    /** Whether a failure shows that an interrupt has left a statement or a commit on the server, and nothing ends it. */
+    static boolean isMissingAfter(Exception failure) {
+        return VirtualThreads.isCurrent()
                 && Thread.currentThread().isInterrupted()
                 && Disruptions.isConnectionFailure(failure)
-                && Grant.current().isEmpty()
-                && ManagerListener.open().stream().noneMatch(FencedTransaction::cancelsInterruptedStatement)
-                && method.hasWarned().compareAndSet(false, true)) {
-            LOGGER.warn(
-                    "An interrupt has closed the database connection of {}, which runs on a virtual thread. Its statement may still be running on the server,"
-                            + " and each further run can leave another session there. Add fenced = true and @Transactional, or set a query timeout below the job's timeout",
-                    method);
-        }
+                && Grant.current().stream().noneMatch(Grant::hasTransactions)
+                && ManagerListener.open().stream().noneMatch(FencedTransaction::cancelsInterruptedStatement);
+    }
+
+    static void warnOfMissing(FencedMethod method) {
+        LOGGER.warn(
+                "An interrupt has closed the database connection of {}, which runs on a virtual thread. Its statement or commit"
+                        + " may still be running on the server, even under the next holder, and each further run can leave another session there."
+                        + " Use fenced = true with @Transactional",
+                method);
     }
 
     /** Sends on a platform thread, because the caller's interrupt status would close the next socket too. */
