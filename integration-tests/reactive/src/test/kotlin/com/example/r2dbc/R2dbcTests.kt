@@ -34,8 +34,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager
 import org.springframework.r2dbc.core.DatabaseClient
 import org.springframework.stereotype.Component
 import org.springframework.test.annotation.DirtiesContext
+import org.springframework.transaction.ReactiveTransactionManager
 import org.springframework.transaction.annotation.EnableTransactionManagement
 import org.springframework.transaction.annotation.Transactional
+import org.springframework.transaction.reactive.TransactionalOperator
 import reactor.core.publisher.Flux
 import reactor.core.publisher.Mono
 
@@ -89,6 +91,28 @@ class R2dbcTests @Autowired constructor(
         orders.ship(increment).block()
         assertThat(amount()).isOne
         assertThat(output).doesNotContain("released while a reactive transaction")
+    }
+
+    @Test
+    fun `a cancellation leaves the lock taken while an operator in the method commits`(@Autowired manager: ReactiveTransactionManager) {
+        server.execute(
+            "create function await_test() returns trigger language plpgsql as 'begin perform pg_advisory_xact_lock(1); return null; end'",
+            "create constraint trigger slow_commit after update on stock initially deferred for each row execute function await_test()",
+        )
+        val transaction = TransactionalOperator.create(manager).transactional(increment)
+
+        server.connect().use {
+            it.createStatement().execute("select pg_advisory_lock(1)")
+            val call = orders.withoutTransaction(transaction).subscribe()
+            await().until { server.query("select pid from pg_stat_activity where wait_event = 'advisory'").isNotEmpty() }
+
+            call.dispose()
+
+            assertThat(locks.tryLock("order", Duration.ofSeconds(1)).map { lock -> lock.close() }).isEmpty
+        }
+
+        orders.withoutTransaction(transaction).block()
+        assertThat(amount()).isEqualTo(2)
     }
 
     @Test
@@ -146,6 +170,9 @@ class R2dbcTests @Autowired constructor(
         @Exclusive(key = "'order'", waitFor = "60s")
         @Transactional
         fun <T : Any> ship(work: Mono<T>) = work
+
+        @Exclusive(key = "'order'", waitFor = "60s")
+        fun <T : Any> withoutTransaction(work: Mono<T>) = work
 
         @Exclusive(key = "'invoice'")
         fun <T : Any> invoice(work: Mono<T>) = work

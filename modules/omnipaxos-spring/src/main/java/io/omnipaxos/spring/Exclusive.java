@@ -53,7 +53,10 @@ import java.lang.annotation.Target;
  *
  * <p>Reactive and suspending methods wait without blocking a thread, take the lock for each subscription, and release
  * it at completion, error or cancellation. A cancellation during the commit leaves the lock taken until the commit has
- * ended. A method that returns a {@code CompletionStage} waits on the calling thread, and holds the lock until the
+ * ended. That is certain only with {@code @Transactional} on this method: for a transaction within it, the lock waits
+ * for up to ten seconds, and only if the commit has already begun.
+ *
+ * <p>A method that returns a {@code CompletionStage} waits on the calling thread, and holds the lock until the
  * stage completes. Its caller receives a stage that completes after the release; cancelling that one does not cancel
  * the work.
  *

@@ -15,7 +15,7 @@ public interface GrantedLock extends FencedLock {
     /** Whether the application has asked for the fencing token. May also be true for a token that needs no draw. */
     boolean wasTokenRead();
 
-    /** Precedes the release after a cancellation. The transaction of the cancelled work may still be open, but cannot commit. */
+    /** Precedes the release after a cancellation. A reactive transaction of the cancelled work may still be rolling back or committing. */
     default void workCancelled() {}
 
     static long tokenOf(FencedLock lock) {

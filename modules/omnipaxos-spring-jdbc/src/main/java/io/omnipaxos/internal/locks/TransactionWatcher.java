@@ -55,13 +55,15 @@ public final class TransactionWatcher implements TransactionExecutionListener, O
 
     private static void ended(TransactionExecution transaction) {
         if (transaction instanceof ReactiveTransaction) {
-            ReactiveTransactions.ended();
+            ReactiveTransactions.ended(transaction);
         }
     }
 
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-        if (transaction instanceof TransactionStatus status && status.isNewTransaction()) {
+        if (transaction instanceof ReactiveTransaction) {
+            ReactiveTransactions.committing(transaction);
+        } else if (transaction instanceof TransactionStatus status && status.isNewTransaction()) {
             LockingTransaction locking = LockingTransaction.registered();
             if (locking != null && !locking.grants().isEmpty() && !status.isRollbackOnly()) {
                 // The flush can take long. Other managers would pass it to synchronizations that have already closed
