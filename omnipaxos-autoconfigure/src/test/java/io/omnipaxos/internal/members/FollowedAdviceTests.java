@@ -1,69 +1,37 @@
 package io.omnipaxos.internal.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.internal.overview.Overview;
-import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.spring.OmniPaxosDataSource;
 import io.omnipaxos.spring.redis.TestRedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
-/** Each test causes a message about the members or their storage, and does what it says. The result is one cluster with its data. */
+/** Follows the advice about the most common mistakes. */
 @Tag("long")
-@ExtendWith(OutputCaptureExtension.class)
-class FollowedAdviceTests {
-
-    private static final String MEMBER = "pid=# peers.1=@1 peers.2=@2 peers.3=@3 ";
-
-    private static final String SECRET = "transport.shared-secret=a-secret-of-this-test-alone-0123456789 ";
-
-    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
-    private final String inDatabase = "mode=database test.database=" + url + " ";
-
-    private List<Machine> machines;
-    private CapturedOutput output;
-    private int loggedBefore;
-
-    @BeforeEach
-    void createMachines(@TempDir Path root, CapturedOutput captured) {
-        List<Integer> ports = FreePorts.find(5);
-        machines = IntStream.range(0, 5)
-                .mapToObj(number -> new Machine(number, root, ports))
-                .toList();
-        output = captured;
-    }
-
-    @AfterEach
-    void stopAll() {
-        machines.forEach(Machine::stop);
-    }
+class FollowedAdviceTests extends AdviceScenarios {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -359,7 +327,7 @@ class FollowedAdviceTests {
         createCluster(MEMBER, 1, 2, 3);
         stopAll();
 
-        cause(1, "", "Start the missing nodes", "If the quorum is lost permanently");
+        cause(1, "", "start any that are down", "If the quorum is lost permanently");
         start("", 2, 3);
 
         assertOneCluster();
@@ -450,51 +418,5 @@ class FollowedAdviceTests {
         app(1).set("recovery.restore-from", backup).start("");
 
         assertOneCluster();
-    }
-
-    private Machine app(int number) {
-        return machines.get(number);
-    }
-
-    private List<Machine> running() {
-        return machines.stream().filter(Machine::isRunning).toList();
-    }
-
-    private void start(String properties, int... numbers) {
-        IntStream.of(numbers).forEach(number -> app(number).start(properties));
-    }
-
-    private void createCluster(String properties, int... numbers) {
-        start(properties, numbers);
-        await().ignoreExceptions().untilAsserted(() -> app(numbers[0]).orders().put("first", "paid"));
-        assertOneCluster();
-    }
-
-    /** Expects the parts of the advice in this order, in a warning or in the report of a failed start. */
-    private void cause(int number, String mistake, String... advice) {
-        loggedBefore = output.getAll().length();
-        Throwable failure = catchThrowable(() -> app(number).start(mistake));
-        await().untilAsserted(() ->
-                assertThat(sinceMistake()).as("startup failure: %s", failure).containsSubsequence(advice));
-    }
-
-    private String sinceMistake() {
-        return output.getAll().substring(loggedBefore);
-    }
-
-    private void assertOneCluster() {
-        String latest = UUID.randomUUID().toString();
-        await().ignoreExceptions().untilAsserted(() -> {
-            running().get(0).orders().put("latest", latest);
-            assertThat(running()).allSatisfy(machine -> {
-                assertThat(machine.status().withoutVote()).isNull();
-                assertThat(machine.orders().get("first")).contains("paid");
-                assertThat(machine.orders().get("latest")).contains(latest);
-            });
-            assertThat(running())
-                    .filteredOn(machine ->
-                            machine.bean(RestartableNode.class).leadership().isLeader())
-                    .hasSize(1);
-        });
     }
 }

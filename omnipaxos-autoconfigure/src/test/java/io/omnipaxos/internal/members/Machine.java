@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
@@ -78,11 +80,17 @@ final class Machine {
 
     /** Starts or restarts the application with changed properties. */
     Machine start(String changes) {
+        return start(changes, starting -> {});
+    }
+
+    /** Also customizes the context, for this start only. */
+    Machine start(String changes, ApplicationContextInitializer<GenericApplicationContext> customizer) {
         stop().set(changes);
         SpringApplication application = new SpringApplication(Application.class);
         application.setWebApplicationType(WebApplicationType.NONE);
         application.setInitializers(
                 List.<ApplicationContextInitializer<ConfigurableApplicationContext>>of(this::derivePeers));
+        application.addInitializers(customizer);
         context = application.run(
                 properties.entrySet().stream().map(property -> "--" + property).toArray(String[]::new));
         return this;
@@ -90,8 +98,10 @@ final class Machine {
 
     /** Replaces the names of pods, as their DNS would. */
     private void derivePeers(ConfigurableApplicationContext starting) {
-        Pod pod = new Pod("app", "app-peers", "shop", "localhost");
-        DerivedProperties.addTo(starting, () -> "app-" + number, host -> Optional.of(pod), directory);
+        Optional<Pod> pod = properties.containsKey("test.outside-kubernetes")
+                ? Optional.empty()
+                : Optional.of(new Pod("app", "app-peers", "shop", "localhost"));
+        DerivedProperties.addTo(starting, () -> "app-" + number, host -> pod, directory);
         if (starting.getEnvironment().getPropertySources().get(DerivedProperties.NAME)
                 instanceof DerivedProperties derived) {
             derived.getSource().replaceAll((name, value) -> resolve("http://app-(\\d).*", value.toString()));
@@ -131,7 +141,7 @@ final class Machine {
     Path backUp() throws IOException {
         Path file = directory.resolveSibling("app.backup");
         try (InputStream content = bean(RestartableNode.class).backup().join().open()) {
-            Files.copy(content, file);
+            Files.copy(content, file, StandardCopyOption.REPLACE_EXISTING);
         }
         return file;
     }

@@ -99,7 +99,7 @@ final class ClusterAdvice {
                 ? "The state is restored. A leader is elected when "
                         + replica.configuration().quorums().read() + " of the nodes "
                         + replica.configuration().nodes() + " have it: start the others with an empty storage. "
-                : "Start the missing nodes, and check their volumes and the network. A StatefulSet starts them at once only with podManagementPolicy Parallel. ";
+                : "Check that all nodes have their volumes and reach each other, and start any that are down. A StatefulSet starts them at once only with podManagementPolicy Parallel. ";
         if (empty) {
             String restore = "If all data is lost, start the nodes with omnipaxos.recovery.restore-from";
             return isReplaced(pid, replica)

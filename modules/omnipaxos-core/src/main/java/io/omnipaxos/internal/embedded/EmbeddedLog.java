@@ -594,7 +594,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
     public void difference(Notice.Difference difference) {
         LOG.error(
                 "Nodes differ, and it is not known which of them is right: {}. Compare their data, then rebuild the"
-                        + " wrong one: stop it, move its storage away, and start it again",
+                        + " wrong one: stop it, move its storage away, and start it again. Start any missing nodes first."
+                        + " If the others are not a quorum without it, follow the advice in their logs afterwards",
                 difference.what());
         view.node().happened(Kind.DIFFERENCE, difference.what());
     }

@@ -100,7 +100,7 @@ final class LeaderlessWatch {
         return candidacy == Candidacy.NOT_YET
                 ? "this node is not a candidate: its application has not started yet, or"
                         + " omnipaxos.participate is false"
-                : "this node reaches enough others, so check their logs and disks, and whether omnipaxos.participate"
-                        + " is false on all that are up to date";
+                : "the cause is unknown, so check peers[].error at the endpoint, the logs and disks of the other nodes, and whether"
+                        + " omnipaxos.participate is false on all that are up to date";
     }
 }

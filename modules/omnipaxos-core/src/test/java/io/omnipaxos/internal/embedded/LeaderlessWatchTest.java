@@ -46,7 +46,7 @@ class LeaderlessWatchTest {
 
         assertThat(watch.news(LONG, STANDS, THREE, () -> Map.of(2L, REACHED))).isNull();
         assertThat(watch.news(LONG.multipliedBy(2), STANDS, THREE, () -> Map.of(2L, REACHED)))
-                .contains("this node reaches enough others");
+                .contains("the cause is unknown");
     }
 
     @Test
@@ -89,7 +89,7 @@ class LeaderlessWatchTest {
 
         assertThat(watch.news(null, STANDS, THREE, () -> enough)).isNull();
         assertThat(watch.news(Duration.ZERO, STANDS, THREE, () -> enough)).isNull();
-        assertThat(watch.news(LONG, STANDS, THREE, () -> enough)).contains("this node reaches enough others");
+        assertThat(watch.news(LONG, STANDS, THREE, () -> enough)).contains("the cause is unknown");
     }
 
     @Test

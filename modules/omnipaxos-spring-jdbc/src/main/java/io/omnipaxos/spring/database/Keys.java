@@ -15,7 +15,7 @@ import java.util.TreeMap;
 final class Keys {
 
     static final String REPAIR_DUPLICATES =
-            "stop all replicas, delete the cluster's rows from all four tables, add the primary keys, and restore a backup. To restore a dump of the database instead, keep the replicas stopped until it is complete";
+            "stop all replicas, delete the cluster's rows from all its tables, add the primary keys, and restore a backup. To restore a dump of the database instead, keep the replicas stopped until it is complete";
 
     private Keys() {}
 

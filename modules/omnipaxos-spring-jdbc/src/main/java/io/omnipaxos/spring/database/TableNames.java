@@ -57,7 +57,10 @@ record TableNames(@Nullable String schema, String prefix, String qualifiedPrefix
         boolean inInitial = initial.hasCluster(connection, clusterId);
         boolean inPooled = pooled.hasCluster(connection, clusterId);
         if (inInitial && inPooled) {
-            throw Schema.fault(cause + ", and both have this cluster", action);
+            throw Schema.fault(
+                    cause + ", and both have this cluster",
+                    "On all replicas, name the schema with the data to keep in omnipaxos.database.table-prefix: "
+                            + pooled.schema() + "." + configured + " or " + initial.schema() + "." + configured + ".");
         }
         if (inInitial || inPooled) {
             return inInitial ? initial : pooled;

@@ -153,7 +153,8 @@ final class Ownership {
             throw new RedisStorageException(
                     "the storage " + settings.keys() + " belongs to node " + seen.pid + " of the cluster '"
                             + seen.cluster + "'",
-                    "Do not copy or rename the keys of a storage; an empty one is safe",
+                    "If the keys were renamed, undo that, and restore the former pid and cluster id. If another node has the original keys,"
+                            + " delete the copy, and start this node with omnipaxos.peers and omnipaxos.bootstrap=never",
                     null);
         }
         if (!seen.diverged.isEmpty()) {
@@ -234,8 +235,9 @@ final class Ownership {
                             + " was used, and CONFIG SET may have changed"
                             + " its settings since then: if it started without appendonly yes, it has an older state",
                     "Write the settings into the configuration file of Redis. If they were there when it started,"
-                            + " restart Redis, then this node. If not, delete the keys " + settings.keys()
-                            + "*, then start this node: it rejoins like a node that lost its disk",
+                            + " restart Redis, then this node. If not, and the other nodes have a leader, delete the keys "
+                            + settings.keys()
+                            + "*, then start this node: it rejoins like a node that lost its disk. " + RedisCalls.RESTORE,
                     null);
         }
         return false;

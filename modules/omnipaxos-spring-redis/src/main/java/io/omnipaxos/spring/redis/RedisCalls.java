@@ -30,6 +30,13 @@ final class RedisCalls implements AutoCloseable {
 
     static final String RESTART = "Start the node again once Redis responds";
 
+    static final String RESTORE =
+            "If no node has kept its data, restore a backup, with a new omnipaxos.storage.redis.key-prefix on all nodes";
+
+    private static final String REJOIN =
+            "If other nodes have kept their data, start the node again; it rejoins like a node that lost its disk. "
+                    + RESTORE;
+
     private static final Duration FIRST = Duration.ofSeconds(10);
 
     /** What servers answer to a user without the right, outside of a script and in one, and for a command they do not have. */
@@ -148,7 +155,7 @@ final class RedisCalls implements AutoCloseable {
         if (all.contains("OTHEROWNER none")) {
             return new RedisStorageException(
                     "the storage " + prefix + " is gone from Redis: it was flushed, deleted or never replicated",
-                    "Start the node again; it rejoins like a node that lost its disk",
+                    REJOIN,
                     true,
                     failure);
         } else if (all.contains("OTHEROWNER")) {
@@ -162,7 +169,7 @@ final class RedisCalls implements AutoCloseable {
                     "the storage " + prefix
                             + " holds less than Redis had acknowledged: it failed over to a replica that lagged"
                             + " behind, or lost its last writes in a crash. The remaining data is no longer used",
-                    "Start the node again; it rejoins like a node that lost its disk",
+                    REJOIN,
                     true,
                     failure);
         } else if (all.contains("LOSTPIECES")) {

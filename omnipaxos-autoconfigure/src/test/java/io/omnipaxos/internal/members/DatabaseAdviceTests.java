@@ -1,0 +1,142 @@
+package io.omnipaxos.internal.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+
+/** Follows the advice about the tables of database mode. */
+@Tag("long")
+class DatabaseAdviceTests extends AdviceScenarios {
+
+    private static final String DELETE_ROWS = "delete the cluster's rows from all its tables";
+
+    private final DataSource database = new DriverManagerDataSource(url);
+    private final JdbcTemplate jdbc = new JdbcTemplate(database);
+
+    @Test
+    void twoSchemasHaveTheCluster() {
+        jdbc.execute("CREATE SCHEMA tenant");
+        app(3).start(inDatabase + "database.table-prefix=tenant.omnipaxos_");
+        await().until(() -> app(3).status().leader() != null);
+        stopAll();
+        createCluster(inDatabase, 1);
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(url);
+            ApplicationContextInitializer<GenericApplicationContext> withTenant =
+                    context -> context.registerBean(DataSource.class, () -> selectingTenant(pool));
+
+            cause(() -> app(2).start("mode=database", withTenant), "both have this cluster", "the data to keep", "PUBLIC.omnipaxos_");
+            app(1).start("database.table-prefix=PUBLIC.omnipaxos_");
+            app(2).start("database.table-prefix=PUBLIC.omnipaxos_", withTenant);
+
+            assertOneCluster();
+            stopAll();
+        }
+    }
+
+    @Test
+    void clusterRowIsDeleted() {
+        createCluster(inDatabase, 1, 2);
+        jdbc.execute("CREATE TABLE dump AS SELECT * FROM omnipaxos_cluster");
+
+        cause(() -> jdbc.update("DELETE FROM omnipaxos_cluster"), "row is missing", "restore the tables");
+        jdbc.update("INSERT INTO omnipaxos_cluster SELECT * FROM dump");
+
+        assertOneCluster();
+    }
+
+    @Test
+    void snapshotIsCorruptBesideAnotherCluster() throws IOException {
+        createCluster(inDatabase + "cluster-id=other", 2);
+        stopAll();
+        createCluster(inDatabase, 1);
+        restore(app(1).backUp());
+        assertOneCluster();
+        Path backup = app(1).backUp();
+        stopAll();
+        jdbc.update("UPDATE omnipaxos_snapshot SET content = X'00' WHERE cluster_id = 'omnipaxos'");
+
+        cause(1, "-recovery", "is corrupt or missing", "Stop all replicas", DELETE_ROWS);
+        restore(backup);
+
+        assertOneCluster();
+        stopAll();
+        app(2).start("");
+        assertOneCluster();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void primaryKeyIsMissing(boolean duplicates) throws IOException {
+        createCluster(inDatabase, 1);
+        Path backup = app(1).backUp();
+        stopAll();
+        jdbc.execute("ALTER TABLE omnipaxos_log DROP PRIMARY KEY");
+        jdbc.update("INSERT INTO omnipaxos_log SELECT * FROM omnipaxos_log WHERE " + duplicates);
+
+        cause(1, "", "If they report duplicate rows", DELETE_ROWS, "ALTER TABLE");
+        if (duplicates) {
+            deleteRows();
+            app(1).set("recovery.restore-from", backup);
+        }
+        sinceMistake().lines().filter(line -> line.startsWith("ALTER TABLE")).distinct().forEach(jdbc::execute);
+        start(inDatabase, 1, 2);
+
+        assertOneCluster();
+    }
+
+    @Test
+    void lockTableIsMissing() {
+        createCluster(inDatabase, 1);
+        stopAll();
+        jdbc.execute("DROP TABLE omnipaxos_lock");
+
+        cause(1, "database.initialize-schema=never", "Locks take turns in the log", "to your migrations");
+        String script = sinceMistake().replaceFirst("(?s).*Add classpath:(\\S+) to your migrations.*", "$1");
+        new ResourceDatabasePopulator(new ClassPathResource(script)).execute(database);
+        app(2).start(inDatabase + "database.initialize-schema=never");
+
+        assertOneCluster();
+        assertThat(sinceMistake()).containsOnlyOnce("Locks take turns in the log");
+    }
+
+    private void restore(Path backup) {
+        stopAll();
+        deleteRows();
+        app(1).set("recovery.restore-from", backup).start("");
+    }
+
+    private void deleteRows() {
+        Stream.of("cluster", "log", "session", "snapshot", "lock")
+                .forEach(table -> jdbc.update("DELETE FROM omnipaxos_" + table + " WHERE cluster_id = 'omnipaxos'"));
+    }
+
+    private static DataSource selectingTenant(DataSource pool) {
+        return new DelegatingDataSource(pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                connection.setSchema("TENANT");
+                return connection;
+            }
+        };
+    }
+}
