@@ -385,7 +385,7 @@ public final class HttpTransport implements Transport {
             if (peer == null) {
                 waiting = strangers.exchange(batch, lane, () -> deliver(batch));
             } else {
-                peer.link.heard(batch.boot());
+                peer.link.heard();
                 peer.url.hear(advertisedUrl);
                 waiting = peer.link.exchange(batch, lane, () -> deliver(batch));
             }
@@ -400,7 +400,7 @@ public final class HttpTransport implements Transport {
             if (peer == null) {
                 answer.accept(exchange(batch, lane, advertisedUrl));
             } else {
-                peer.link.heard(batch.boot());
+                peer.link.heard();
                 peer.url.hear(advertisedUrl);
                 peer.link.exchangeLog(batch, connection, () -> deliver(batch), waiting -> {
                     counters.sent(waiting.size());

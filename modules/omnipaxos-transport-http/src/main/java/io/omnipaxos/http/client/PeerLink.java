@@ -165,6 +165,7 @@ public final class PeerLink {
      * @return what travels with the answer to the peer's request
      */
     public List<Envelope> exchange(Batch batch, Lane lane, Runnable handle) {
+        requestedBy(batch.boot());
         ExpectedAnswers answers = new ExpectedAnswers(batch, null);
         if (lane == Lane.LOG) {
             giveUpOthersThan(null);
@@ -192,6 +193,7 @@ public final class PeerLink {
      * @param answer told what travels with the answer to the peer's request, by the thread that has said the last of it
      */
     public void exchangeLog(Batch batch, Object connection, Runnable handle, Consumer<List<Envelope>> answer) {
+        requestedBy(batch.boot());
         ExpectedAnswers answers = new ExpectedAnswers(batch, connection);
         giveUpOthersThan(connection);
         if (failing || answers.isEmpty()) {
@@ -248,8 +250,11 @@ public final class PeerLink {
     }
 
     /** The peer sent something by itself. */
-    public synchronized void heard(String boot) {
+    public synchronized void heard() {
         lastContact = nanoTime.getAsLong();
+    }
+
+    synchronized void requestedBy(String boot) {
         heardOther |= !boot.equals(peerBoot);
     }
 

@@ -57,15 +57,15 @@ class PeerLinkTest {
     @Test
     void aSecondProcessWithThePidOfAPeerIsReportedButRestartsAreNot() {
         for (int boot = 1; boot < 20; boot++) {
-            link.heard("boot " + boot);
+            link.requestedBy("boot " + boot);
             link.answered(Lane.HEARTBEAT, "boot " + boot, 1);
-            link.heard("boot " + (boot - 1));
+            link.requestedBy("boot " + (boot - 1));
             link.answered(Lane.HEARTBEAT, "boot " + boot, 1);
         }
         assertThat(output.text()).doesNotContain("same pid");
 
         for (int round = 0; round < 20; round++) {
-            link.heard("clone");
+            link.requestedBy("clone");
             link.answered(Lane.HEARTBEAT, "original", 1);
         }
         assertThat(output.text()).containsOnlyOnce("two processes run with the same pid 2");
