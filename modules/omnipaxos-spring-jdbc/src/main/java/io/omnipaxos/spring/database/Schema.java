@@ -158,7 +158,7 @@ final class Schema {
         StringBuilder action = new StringBuilder(
                 create
                         ? "Run"
-                        : "If this cluster has run before, check the data source and omnipaxos.database.table-prefix, because new tables create a second cluster."
+                        : "If this cluster has run before, check the data source and the table prefix, because new tables create a second cluster."
                                 + " If the tables are missing, set omnipaxos.database.initialize-schema=always, or add classpath:"
                                 + script + " to your migrations. Otherwise run");
         action.append(" these statements as an administrator of the primary database:\n\n");
