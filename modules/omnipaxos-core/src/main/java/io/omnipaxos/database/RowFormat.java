@@ -127,8 +127,9 @@ final class RowFormat {
     }
 
     static IllegalStateException corrupt(String what, long position) {
-        return new IllegalStateException("The " + what + " at position " + position
-                + " in the database is corrupt or missing. Stop all replicas. Then restore the tables, or delete the cluster's rows from all its tables, and restore a backup");
+        return new IllegalStateException(
+                "The " + what + " at position " + position
+                        + " in the database is corrupt or missing. Stop all replicas. Then restore the tables, or delete the cluster's rows from all its tables, and restore a backup");
     }
 
     private static int capacity(Collection<? extends Change> changes) {

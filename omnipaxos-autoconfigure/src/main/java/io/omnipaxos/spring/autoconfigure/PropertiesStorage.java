@@ -107,12 +107,15 @@ final class PropertiesStorage {
     }
 
     private static void refuse(Path directory, URI peer) {
-        throw new OmniPaxosStartupException(List.of(new StartupFault(
-                "The files of this node would be in " + directory
-                        + ", below the temporary directory, which the system may empty at any time. A node that forgets"
-                        + " its promises breaks the cluster, and there are peers on other hosts, such as " + peer,
-                "Set omnipaxos.storage.directory to a persistent directory dedicated to this node, for example"
-                        + " /var/lib/omnipaxos, or omnipaxos.storage.type=memory in tests. If the node has run before, move its files there first.")));
+        throw new OmniPaxosStartupException(
+                List.of(
+                        new StartupFault(
+                                "The files of this node would be in " + directory
+                                        + ", below the temporary directory, which the system may empty at any time. A node that forgets"
+                                        + " its promises breaks the cluster, and there are peers on other hosts, such as "
+                                        + peer,
+                                "Set omnipaxos.storage.directory to a persistent directory dedicated to this node, for example"
+                                        + " /var/lib/omnipaxos, or omnipaxos.storage.type=memory in tests. If the node has run before, move its files there first.")));
     }
 
     /** Where there are connections to Redis, another auto-configuration has made the storage. */

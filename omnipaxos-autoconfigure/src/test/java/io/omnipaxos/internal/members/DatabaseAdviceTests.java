@@ -43,7 +43,11 @@ class DatabaseAdviceTests extends AdviceScenarios {
             ApplicationContextInitializer<GenericApplicationContext> withTenant =
                     context -> context.registerBean(DataSource.class, () -> selectingTenant(pool));
 
-            cause(() -> app(2).start("mode=database", withTenant), "both have this cluster", "the data to keep", "PUBLIC.omnipaxos_");
+            cause(
+                    () -> app(2).start("mode=database", withTenant),
+                    "both have this cluster",
+                    "the data to keep",
+                    "PUBLIC.omnipaxos_");
             app(1).start("database.table-prefix=PUBLIC.omnipaxos_");
             app(2).start("database.table-prefix=PUBLIC.omnipaxos_", withTenant);
 
@@ -97,7 +101,11 @@ class DatabaseAdviceTests extends AdviceScenarios {
             deleteRows();
             app(1).set("recovery.restore-from", backup);
         }
-        sinceMistake().lines().filter(line -> line.startsWith("ALTER TABLE")).distinct().forEach(jdbc::execute);
+        sinceMistake()
+                .lines()
+                .filter(line -> line.startsWith("ALTER TABLE"))
+                .distinct()
+                .forEach(jdbc::execute);
         start(inDatabase, 1, 2);
 
         assertOneCluster();

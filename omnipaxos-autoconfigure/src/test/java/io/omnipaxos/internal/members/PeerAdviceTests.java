@@ -20,7 +20,8 @@ class PeerAdviceTests extends AdviceScenarios {
         createCluster(MEMBER, 1, 2);
         Environment first = app(1).bean(Environment.class);
         String start = "omnipaxos:\n  peers:\n";
-        String peers = first.resolvePlaceholders("1: ${omnipaxos.peers.1}\n2: ${omnipaxos.peers.2}\n3: ${omnipaxos.peers.3}");
+        String peers =
+                first.resolvePlaceholders("1: ${omnipaxos.peers.1}\n2: ${omnipaxos.peers.2}\n3: ${omnipaxos.peers.3}");
         Path yaml = Files.writeString(app(3).directory.resolveSibling("peers.yml"), start + peers.indent(2));
         app(3).set("spring.config.additional-location", yaml.toUri());
 
@@ -37,7 +38,11 @@ class PeerAdviceTests extends AdviceScenarios {
         MapPropertySource late = new MapPropertySource("late", Map.of("omnipaxos.cluster-size", "3"));
 
         cause(
-                () -> app(2).start("", context -> context.getEnvironment().getPropertySources().addLast(late)),
+                () -> app(2).start(
+                                "",
+                                context -> context.getEnvironment()
+                                        .getPropertySources()
+                                        .addLast(late)),
                 "instead of a @PropertySource");
         app(2).start("cluster-size=3");
 
@@ -71,7 +76,10 @@ class PeerAdviceTests extends AdviceScenarios {
     void newNodeOnlyListsTheMembers() {
         createCluster(MEMBER + SECRET, 1, 2, 3);
 
-        cause(4, MEMBER + SECRET + "peers.4=@4", "omnipaxos.reconfigure-from-peers=true and omnipaxos.configuration-id=2 on all nodes");
+        cause(
+                4,
+                MEMBER + SECRET + "peers.4=@4",
+                "omnipaxos.reconfigure-from-peers=true and omnipaxos.configuration-id=2 on all nodes");
         start("peers.4=@4 reconfigure-from-peers=true configuration-id=2", 4, 3, 2, 1);
 
         await().until(() -> app(1).status().configuration().contains(4));

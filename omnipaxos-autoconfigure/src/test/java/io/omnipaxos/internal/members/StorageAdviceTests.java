@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.effect.SnapshotPart;
-import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.statemachine.StateMachine;
 import io.omnipaxos.storage.Storage;
 import io.omnipaxos.storage.StorageException;
@@ -77,7 +77,8 @@ class StorageAdviceTests extends AdviceScenarios {
     }
 
     @ParameterizedTest
-    @CsvSource({"$DATA/log, or the whole path", "${UNSET_DATA}/log, write the whole path", "classpath:log, write a path"})
+    @CsvSource({"$DATA/log, or the whole path", "${UNSET_DATA}/log, write the whole path", "classpath:log, write a path"
+    })
     void directoryIsNotAPath(String written, String advice) {
         createCluster("", 1);
 
@@ -153,7 +154,8 @@ class StorageAdviceTests extends AdviceScenarios {
             for (int i = 0; i < 100; i++) {
                 var unused = app(1).bean(RestartableNode.class).append(new byte[1]);
             }
-            assertThat(output.getAll()).containsSubsequence("Nodes differ", "move its storage away", "follow the advice");
+            assertThat(output.getAll())
+                    .containsSubsequence("Nodes differ", "move its storage away", "follow the advice");
         });
         String survivor = "recovery.survivor=" + app(1).status().cluster().survivorId();
 

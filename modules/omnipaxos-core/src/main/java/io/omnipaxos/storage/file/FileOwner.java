@@ -40,7 +40,8 @@ record FileOwner(UUID identity, String clusterId, long pid) {
                     "the file " + file + " belongs to the cluster '" + clusterId
                             + "', but this node is configured for '" + settings.clusterId()
                             + "'. If directories were swapped, give each node its own. If this is a copy, and another node has the original, move the copy aside."
-                            + " If the setting changed by mistake, restore the former cluster id, but only if no other node of that cluster has pid " + pid
+                            + " If the setting changed by mistake, restore the former cluster id, but only if no other node of that cluster has pid "
+                            + pid
                             + ": both could lead. Only for another application, or if the cluster of this node's peers has the configured id and a leader, use an empty directory");
         }
         if (pid != settings.pid()) {
@@ -49,7 +50,8 @@ record FileOwner(UUID identity, String clusterId, long pid) {
                             + ", but this node is configured with pid " + settings.pid()
                             + ". If directories were swapped, give each node its own. If this is a copy, and another node has the original, move the copy aside,"
                             + " and start this node with omnipaxos.peers and omnipaxos.bootstrap=never. If the setting changed by mistake, restore the former pid,"
-                            + " or the peer-url-pattern that it came from, but only if no other node then has pid " + pid
+                            + " or the peer-url-pattern that it came from, but only if no other node then has pid "
+                            + pid
                             + ": both could lead. Only if this node has peers, and their cluster has a leader or no data yet, use an empty directory");
         }
     }

@@ -237,7 +237,8 @@ final class Ownership {
                     "Write the settings into the configuration file of Redis. If they were there when it started,"
                             + " restart Redis, then this node. If not, and the other nodes have a leader, delete the keys "
                             + settings.keys()
-                            + "*, then start this node: it rejoins like a node that lost its disk. " + RedisCalls.RESTORE,
+                            + "*, then start this node: it rejoins like a node that lost its disk. "
+                            + RedisCalls.RESTORE,
                     null);
         }
         return false;
