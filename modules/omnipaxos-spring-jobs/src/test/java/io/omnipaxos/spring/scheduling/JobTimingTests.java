@@ -127,10 +127,23 @@ class JobTimingTests {
         start(node -> concurrent(node.options(JOB, false, true), overlaps, "3s"));
         pass("6s");
 
-        failOver("6s");
+        failOver("2s");
         pass("1m");
 
         assertThat(mostAtOnce).isOne();
+        assertThat(cluster.times()).startsWith("00:00:35", "00:00:35", "00:00:40", "00:00:45", "00:00:50");
+        assertThat(passed()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 2s", "false, 6s", "true, 2s", "true, 6s"})
+    void aRerunCostsAJobThatOverlapsItselfNoTime(boolean overlaps, String gap) {
+        start(node -> concurrent(node.options(JOB, false, true), overlaps, "12s"));
+        pass("6s");
+
+        failOver(gap);
+        pass("1m");
+
         assertThat(cluster.times()).startsWith("00:00:35", "00:00:35", "00:00:40", "00:00:45", "00:00:50");
         assertThat(passed()).isEmpty();
     }
