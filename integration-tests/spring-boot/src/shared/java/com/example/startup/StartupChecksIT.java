@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
+import org.springframework.boot.SpringBootVersion;
 
 /** The checks of properties that depend on Spring Boot's conditions, code generation and property sources. */
 @Timeout(300)
@@ -38,12 +39,12 @@ class StartupChecksIT {
 
         assertThat(java(Map.of("OMNIPAXOS_MODE", "embedded"), start))
                 .contains("Starting AOT-processed", "health indicator: true");
-        assertThat(java(Map.of("OMNIPAXOS_MODE", "database", "MANAGEMENT_HEALTH_OMNIPAXOSSYNC_ENABLED", "true"), start))
-                .contains(
-                        FAILED,
-                        "omnipaxos.mode is DATABASE",
-                        "management.health.omnipaxos-sync.enabled",
-                        "process-aot");
+        String refusal =
+                java(Map.of("OMNIPAXOS_MODE", "database", "MANAGEMENT_HEALTH_OMNIPAXOSSYNC_ENABLED", "true"), start);
+        assertThat(refusal).contains(FAILED, "omnipaxos.mode is DATABASE", "process-aot");
+        assertThat(refusal.contains("management.health.omnipaxos-sync.enabled"))
+                .as("whether the sync indicator is selected at build time")
+                .isEqualTo(SpringBootVersion.getVersion().startsWith("3."));
     }
 
     private void processAheadOfTime() throws Exception {
