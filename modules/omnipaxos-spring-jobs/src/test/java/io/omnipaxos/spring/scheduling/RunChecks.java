@@ -178,6 +178,16 @@ final class RunChecks {
         }
     }
 
+    /** A call that was withdrawn from its executor's queue does not wait until the job is idle, unlike other reruns. */
+    private boolean rejoinsQueue(Call call) {
+        return job.asynchronous
+                && !call.isScheduled()
+                && job.claims.stream()
+                        .anyMatch(earlier -> earlier.withdrawn
+                                && earlier.claim.scheduledAt() == call.claimed.claim.scheduledAt()
+                                && earlier.claim.attempt() == call.claimed.claim.attempt() - 1);
+    }
+
     private void checkOverlap(Call call, Call other) {
         if (other.mayBeAbandoned()) {
             time.check(
@@ -201,6 +211,7 @@ final class RunChecks {
                     && !world.wrongClocks
                     && world.unled.covers(
                             call.claimed.claim.scheduledAt() - 300, call.claimed.claim.scheduledAt() + 300));
+            allowed |= overlaps && rejoinsQueue(call);
         } else if (former == call.lease.node) {
             allowed = false;
         } else if (other.claimed == null || other.claimed.cancelledAt != NEVER || job.overlaps) {
