@@ -202,6 +202,8 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
 
     @Test
     void snapshotConflictAfterAnotherFailureOfABatchIsNotHidden() {
+        assumeSnapshotIsolation();
+
         assertThatExceptionOfType(ConcurrencyFailureException.class)
                 .isThrownBy(() -> failBatchUnderSnapshotIsolation(
                         () -> outside.update("update stock set amount = 1 where id = 2")));
@@ -211,15 +213,20 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
 
     @Test
     void singleFailureOfABatchIsNotTakenForASnapshotConflict() {
+        assumeSnapshotIsolation();
+
         failBatchUnderSnapshotIsolation(() -> {});
 
         assertThat(amount()).isOne();
     }
 
-    private void failBatchUnderSnapshotIsolation(Runnable meanwhile) {
+    private static void assumeSnapshotIsolation() {
         assumeFalse(
                 SERVER.query("show variables like 'innodb_snapshot_isolation'").isEmpty(),
                 "The server has no snapshot isolation");
+    }
+
+    private void failBatchUnderSnapshotIsolation(Runnable meanwhile) {
         SERVER.execute(
                 "create or replace table stock (id int primary key, amount int check (amount >= 0))",
                 "insert into stock values (1, 0), (2, 0), (3, 0)");
