@@ -358,11 +358,21 @@ abstract class DatabaseModeContract {
         Long end = jdbc().queryForObject("SELECT MAX(log_position) FROM " + prefix + "log", Long.class);
         long lost = only.map().put("key", "lost").index();
 
-        jdbc().update("DELETE FROM " + prefix + "log WHERE log_position > ?", end);
+        deleteLogAfter(end, only);
 
         await().until(() -> only.status().fencingToken(), token -> token != null && token > lost);
         assertThat(only.map().get("key")).contains("kept");
         assertThat(only.status().events()).anyMatch(event -> event.kind() == NodeEvent.Kind.DIFFERENCE);
+    }
+
+    /**
+     * Removes the end of the log, as a failover does. One statement is not enough: it misses a row that the replica appends meanwhile,
+     * and then leaves a gap before an intact end.
+     */
+    private void deleteLogAfter(Long position, Instance writer) {
+        await().until(() ->
+                writer.status().events().stream().anyMatch(event -> event.kind() == NodeEvent.Kind.DIFFERENCE)
+                        || jdbc().update("DELETE FROM " + prefix + "log WHERE log_position > ?", position) == 0);
     }
 
     @Test
