@@ -1,10 +1,5 @@
 package io.omnipaxos.internal.locks;
 
-import java.util.Collections;
-import java.util.Map;
-import java.util.WeakHashMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -12,8 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns once of a lock that seems to be released inside a reactive transaction. Such a transaction is in the subscriber's context,
- * which a lock cannot see. But a lock that encloses its transaction sees at least one end while it is held. Also lets the lock of a cancelled
- * call wait for commits, which a cancellation does not stop.
+ * which a lock cannot see. But a lock that encloses its transaction sees at least one end while it is held.
  */
 final class ReactiveTransactions {
 
@@ -21,11 +15,6 @@ final class ReactiveTransactions {
 
     private static final AtomicLong BEGUN = new AtomicLong();
     private static final AtomicLong ENDED = new AtomicLong();
-    private static final int COMMIT_SECONDS = 10;
-
-    /** Weak, because Spring does not report the end of each cancelled transaction. */
-    private static final Map<Object, CompletableFuture<Void>> COMMITS =
-            Collections.synchronizedMap(new WeakHashMap<>());
 
     private final AtomicBoolean reported = new AtomicBoolean();
 
@@ -33,25 +22,8 @@ final class ReactiveTransactions {
         BEGUN.incrementAndGet();
     }
 
-    static void committing(Object transaction) {
-        COMMITS.put(transaction, new CompletableFuture<>());
-    }
-
-    static void ended(Object transaction) {
+    static void ended() {
         ENDED.incrementAndGet();
-        CompletableFuture<Void> commit = COMMITS.remove(transaction);
-        if (commit != null) {
-            commit.complete(null);
-        }
-    }
-
-    /** Completes once the commits that are now in progress have ended or timed out. */
-    static CompletableFuture<Void> currentCommits() {
-        CompletableFuture<?>[] commits = COMMITS.values().toArray(new CompletableFuture<?>[0]);
-        for (CompletableFuture<?> commit : commits) {
-            CompletableFuture<?> unused = commit.completeOnTimeout(null, COMMIT_SECONDS, TimeUnit.SECONDS);
-        }
-        return CompletableFuture.allOf(commits);
     }
 
     static long endedSoFar() {

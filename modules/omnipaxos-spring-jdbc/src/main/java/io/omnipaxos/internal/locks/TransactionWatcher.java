@@ -55,14 +55,15 @@ public final class TransactionWatcher implements TransactionExecutionListener, O
 
     private static void ended(TransactionExecution transaction) {
         if (transaction instanceof ReactiveTransaction) {
-            ReactiveTransactions.ended(transaction);
+            ReactiveTransactions.ended();
+            ReactiveCommits.ended(transaction);
         }
     }
 
     @Override
     public void beforeCommit(TransactionExecution transaction) {
         if (transaction instanceof ReactiveTransaction) {
-            ReactiveTransactions.committing(transaction);
+            ReactiveCommits.began(transaction);
         } else if (transaction instanceof TransactionStatus status && status.isNewTransaction()) {
             LockingTransaction locking = LockingTransaction.registered();
             if (locking != null && !locking.grants().isEmpty() && !status.isRollbackOnly()) {
