@@ -114,7 +114,7 @@ final class ConnectionHooks {
         return inPool;
     }
 
-    private static boolean isOpen(Connection connection) {
+    static boolean isOpen(Connection connection) {
         try {
             return !connection.isClosed();
         } catch (SQLException unusable) {

@@ -528,7 +528,9 @@ final class FencedTransaction {
             disrupt(null);
         }
         StatementCancellation prepared = cancellation;
-        if (!committed && prepared != null && (prepared.isConnectionClosed() || (isOfRollback && failure != null))) {
+        if (!committed
+                && prepared != null
+                && (!ConnectionHooks.isOpen(prepared.physical()) || (isOfRollback && failure != null))) {
             prepared.send();
         }
         if (failure != null && isOfRollback && !isCommitting) {

@@ -3,7 +3,6 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.internal.concurrent.VirtualThreads;
 import io.omnipaxos.internal.guard.FencedMethod;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -48,13 +47,5 @@ record StatementCancellation(Connection physical, Runnable request) {
                 })
                 .completeOnTimeout(null, WAIT_SECONDS, TimeUnit.SECONDS)
                 .join();
-    }
-
-    boolean isConnectionClosed() {
-        try {
-            return physical.isClosed();
-        } catch (SQLException unusable) {
-            return true;
-        }
     }
 }
