@@ -165,7 +165,8 @@ final class PeerClusters {
             return new Clearance(
                     Level.NONE,
                     "Waiting for nodes " + missing
-                            + " before restoring the backup. Every node must be running with an empty storage, the same peers, and either the same backup file or none",
+                            + " before restoring the backup. Start them with the same peers, and either the same backup file or none."
+                            + " If they have data, this node joins their cluster instead. Empty the storage of every node only if the backup is to replace its data",
                     conflict);
         }
         boolean first = initial.nodes().stream().noneMatch(peer -> peer < pid && originOf(peer) == sameBackup);

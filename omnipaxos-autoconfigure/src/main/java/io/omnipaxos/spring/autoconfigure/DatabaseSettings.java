@@ -90,7 +90,8 @@ final class DatabaseSettings implements ModeSettings {
             errors.rejectValue(
                     "database.tablePrefix",
                     "invalid",
-                    "must be an unquoted SQL name of up to 50 characters, optionally after a schema; write for example omnipaxos_ or jobs.omnipaxos_");
+                    "must be an unquoted SQL name of up to 50 characters, optionally after a schema; write for example omnipaxos_ or jobs.omnipaxos_."
+                            + " If the cluster has run before, keep the former prefix: another one can start a second, empty cluster");
         }
         new TimingChecks(settings, errors).checkDatabase();
     }

@@ -90,7 +90,8 @@ final class DeploymentChecks {
                         pod -> new StartupFault(
                                 "This pod is " + pod.domainName()
                                         + ", but its entry in omnipaxos.peers is a pod of another StatefulSet: " + own,
-                                "Correct omnipaxos.peers, or replace it with omnipaxos.cluster-size, which derives the peers from this pod's name."));
+                                "To keep one cluster, delete this copy and update the original StatefulSet. Only for a second cluster, which has its own leader and starts empty,"
+                                        + " correct omnipaxos.peers, or replace it with omnipaxos.cluster-size, which derives the peers from this pod's name."));
     }
 
     private static StartupFault portFault() {

@@ -115,7 +115,7 @@ final class PropertiesStorage {
                                         + " its promises breaks the cluster, and there are peers on other hosts, such as "
                                         + peer,
                                 "Set omnipaxos.storage.directory to a persistent directory dedicated to this node, for example"
-                                        + " /var/lib/omnipaxos, or omnipaxos.storage.type=memory in tests. If the node has run before, move its files there first.")));
+                                        + " /var/lib/omnipaxos. If the node has run before, move its files there first. Only in tests, set omnipaxos.storage.type=memory instead.")));
     }
 
     /** Where there are connections to Redis, another auto-configuration has made the storage. */

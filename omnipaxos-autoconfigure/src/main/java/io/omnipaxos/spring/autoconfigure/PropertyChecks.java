@@ -84,7 +84,10 @@ final class PropertyChecks {
 
     private void checkCluster() {
         if (!CLUSTER_ID.matcher(properties.clusterId()).matches()) {
-            reject("clusterId", "must be 1 to 63 characters of a-z, 0-9 and -; write for example my-cluster");
+            reject(
+                    "clusterId",
+                    "must be 1 to 63 characters of a-z, 0-9 and -; write for example my-cluster."
+                            + " If the cluster has run before, keep the former id: another one can start a second, empty cluster");
         }
         if (properties.configurationId() < 1) {
             reject("configurationId", "must be positive; write 1 for a new cluster");
@@ -147,7 +150,8 @@ final class PropertyChecks {
         if (!KEY_PREFIX.matcher(redis.keyPrefix()).matches()) {
             reject(
                     "storage.redis.keyPrefix",
-                    "must be 1 to 100 characters of a-z, A-Z, 0-9, and any of . _ : -; write for example omnipaxos");
+                    "must be 1 to 100 characters of a-z, A-Z, 0-9, and any of . _ : -; write for example omnipaxos."
+                            + " If the cluster has run before, keep the former prefix: another one can start a second, empty cluster");
         }
         checkTimeout("storage.redis.commandTimeout", redis.commandTimeout(), "2s");
         if (redis.ownerTimeout().compareTo(redis.commandTimeout()) < 0) {

@@ -82,7 +82,7 @@ final class SecurityChecks {
         Consumer<String> plain = url -> reject(
                 "transport.sslBundle",
                 "is the only peer authentication, but the peer at " + url + " is not reached by https; write https://"
-                        + " in the URLs of peers, or set omnipaxos.transport.shared-secret on all nodes");
+                        + " in the URLs of peers. Only if the messages need no encryption, replace the bundle with omnipaxos.transport.shared-secret on all nodes");
         members()
                 .filter(url -> !url.toLowerCase(Locale.ROOT).startsWith("https:"))
                 .findFirst()

@@ -75,6 +75,6 @@ public final class PeerAddressChecks {
         return new StartupFault(
                 "Peers are authenticated only by the certificates of omnipaxos.transport.ssl-bundle, but the peer at "
                         + url + " is not reached by https",
-                "Write https:// in the URLs of peers, or set omnipaxos.transport.shared-secret on all nodes.");
+                "Write https:// in the URLs of peers. Only if the messages need no encryption, replace the bundle with omnipaxos.transport.shared-secret on all nodes.");
     }
 }

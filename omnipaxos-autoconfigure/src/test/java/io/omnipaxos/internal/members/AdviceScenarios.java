@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -89,10 +88,7 @@ abstract class AdviceScenarios {
                 assertThat(machine.orders().get("first")).contains("paid");
                 assertThat(machine.orders().get("latest")).contains(latest);
             });
-            assertThat(running())
-                    .filteredOn(machine ->
-                            machine.bean(RestartableNode.class).leadership().isLeader())
-                    .hasSize(1);
+            assertThat(running()).filteredOn(Machine::isLeader).hasSize(1);
         });
     }
 }

@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.omnipaxos.spring.LeaderOnly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.support.GenericApplicationContext;
@@ -21,6 +25,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Follows the advice about the tables of database mode. */
 @Tag("long")
@@ -126,6 +132,46 @@ class DatabaseAdviceTests extends AdviceScenarios {
         assertThat(sinceMistake()).containsOnlyOnce("Locks take turns in the log");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "cluster-id, My_Shop, shop, keep the former id",
+        "database.table-prefix, my-shop, shop_, keep the former prefix"
+    })
+    void nameIsInvalid(String property, String invalid, String valid, String advice) {
+        createCluster(inDatabase, 1, 2);
+
+        cause(2, property + "=" + invalid, advice, "a second, empty cluster");
+        app(2).start("-" + property);
+
+        assertOneCluster();
+        assertSecondEmptyCluster(app(2).start(property + "=" + valid));
+    }
+
+    @Test
+    void leaderIsAnotherApplication() {
+        app(1).start(inDatabase, context -> context.registerBean(Shop.class));
+        await().ignoreExceptions().untilAsserted(() -> app(1).orders().put("first", "paid"));
+        // A change of leader would restart the minute that precedes the warning.
+        app(2).start(inDatabase + "participate=false", context -> context.registerBean(Billing.class));
+        String advice = "stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id";
+
+        await().atMost(Duration.ofMinutes(4))
+                .untilAsserted(
+                        () -> assertThat(output.getAll()).containsPattern("the leader has only other jobs.*" + advice));
+        app(2).start("-participate cluster-id=billing", context -> context.registerBean(Billing.class));
+
+        await().until(app(2).bean(Billing.class)::hasRun);
+        assertSecondEmptyCluster(app(2));
+        app(2).stop();
+        assertOneCluster();
+    }
+
+    private void assertSecondEmptyCluster(Machine other) {
+        await().until(() -> app(1).isLeader() && other.isLeader());
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(other.orders().get("first")).isEmpty());
+    }
+
     private void restore(Path backup) {
         stopAll();
         deleteRows();
@@ -146,5 +192,29 @@ class DatabaseAdviceTests extends AdviceScenarios {
                 return connection;
             }
         };
+    }
+
+    @EnableScheduling
+    static class Shop {
+
+        @LeaderOnly
+        @Scheduled(cron = "* * * * * *")
+        public void ship() {}
+    }
+
+    @EnableScheduling
+    static class Billing {
+
+        private final AtomicBoolean ran = new AtomicBoolean();
+
+        @LeaderOnly
+        @Scheduled(cron = "* * * * * *")
+        public void bill() {
+            ran.set(true);
+        }
+
+        public boolean hasRun() {
+            return ran.get();
+        }
     }
 }

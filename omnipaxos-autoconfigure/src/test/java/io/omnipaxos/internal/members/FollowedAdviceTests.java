@@ -362,7 +362,7 @@ class FollowedAdviceTests extends AdviceScenarios {
         cause(1, "-cluster-id", "set omnipaxos.cluster-id to the value of the backup");
         cause(1, "cluster-id=shop", "use an empty directory");
         app(1).wipe();
-        cause(1, "", "Every node must be running with an empty storage");
+        cause(1, "", "Start them with the same peers");
         app(3).start("");
 
         assertOneCluster();

@@ -50,9 +50,10 @@ final class Machine {
         set("spring.main.banner-mode=off management.metrics.use-global-registry=false");
     }
 
-    /** Takes properties without {@code omnipaxos.}. {@code -name} removes all with that prefix, and {@code @2} is the URL of a machine. */
+    /** Takes properties without {@code omnipaxos.}. {@code -name} removes all with that prefix, and {@code @2} or {@code https:@2} is the URL of a machine. */
     Machine set(String changes) {
-        for (String change : StringUtils.tokenizeToStringArray(resolve("@(\\d)", changes), " ")) {
+        String resolved = resolve("@(\\d)", changes).replace("https:http:", "https:");
+        for (String change : StringUtils.tokenizeToStringArray(resolved, " ")) {
             if (change.startsWith("-")) {
                 properties.keySet().removeIf(name -> name.startsWith("omnipaxos." + change.substring(1)));
             } else {
@@ -132,6 +133,10 @@ final class Machine {
 
     NodeStatus status() {
         return bean(RestartableNode.class).status().orElseThrow();
+    }
+
+    boolean isLeader() {
+        return bean(RestartableNode.class).leadership().isLeader();
     }
 
     ReplicatedMap<String> orders() {

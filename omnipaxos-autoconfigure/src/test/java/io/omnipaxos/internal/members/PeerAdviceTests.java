@@ -1,11 +1,15 @@
 package io.omnipaxos.internal.members;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.spring.node.ClusterReconfiguration;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.Environment;
@@ -84,5 +88,78 @@ class PeerAdviceTests extends AdviceScenarios {
 
         await().until(() -> app(1).status().configuration().contains(4));
         assertOneCluster();
+    }
+
+    @Test
+    void newNodeHasRunAlone() {
+        createCluster(MEMBER + SECRET, 1, 2, 3);
+        await().until(app(4).start(SECRET + "pid=4")::isLeader);
+
+        cause(
+                4,
+                MEMBER,
+                "does not count this node as a member",
+                "Only if this node has no data to keep, move its storage aside",
+                "omnipaxos.join",
+                "action 'reconfigure'");
+        app(4).wipe().start("-peers join=@1 advertised-url=@4");
+        URI address = app(4).bean(Environment.class).getRequiredProperty("omnipaxos.advertised-url", URI.class);
+        await().ignoreExceptions()
+                .until(() -> app(1).status().configuration().contains(4)
+                        || running().stream()
+                                .filter(Machine::isLeader)
+                                .findFirst()
+                                .orElseThrow()
+                                .bean(ClusterReconfiguration.class)
+                                .reconfigure(Set.of(1L, 2L, 3L, 4L), Map.of(4L, address))
+                                .join()
+                                .contains(4));
+
+        assertOneCluster();
+    }
+
+    @Test
+    void memberHasRunAloneWithAnotherPid() {
+        createCluster(MEMBER, 1, 2);
+        await().until(app(3).start("pid=4")::isLeader);
+
+        cause(3, "peers.1=@1 peers.2=@2", "does not count this node as a member", "check omnipaxos.pid");
+        cause(3, "pid=3", "use an empty directory");
+        app(3).wipe().start("");
+
+        assertOneCluster();
+    }
+
+    /** Follows each step of the advice for a first start, even the restore, although no data is lost. */
+    @Test
+    void emptyCloneIsTakenForAFirstStart() throws IOException {
+        createCluster(MEMBER, 1, 2, 3);
+        Path backup = app(1).backUp();
+        await().ignoreExceptions().untilAsserted(() -> app(1).orders().put("second", "paid"));
+
+        cause(4, MEMBER + "pid=1", "Stop the duplicate");
+        await().untilAsserted(() -> assertThat(sinceMistake())
+                .containsPattern("Node 1 has no leader. (A quorum responds|In a new cluster)"));
+        // Two clones would be a quorum.
+        cause(0, MEMBER + "pid=2", "same pid 2. Stop the duplicate");
+        start("", 2, 3);
+        assertOnlyAnOriginalLeads();
+        app(4).wipe().set("recovery.restore-from", backup);
+        cause(4, "", "Node 1 has no leader");
+        assertOnlyAnOriginalLeads();
+        assertThat(sinceMistake()).doesNotContain("Node 1 restored the backup");
+        app(4).stop();
+        app(0).stop();
+
+        assertOneCluster();
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(app(1).orders().get("second")).contains("paid"));
+    }
+
+    private void assertOnlyAnOriginalLeads() {
+        await().untilAsserted(() -> assertThat(running())
+                .filteredOn(Machine::isLeader)
+                .singleElement()
+                .isNotIn(app(0), app(4)));
     }
 }

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.spring.redis.TestRedis;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.data.redis.core.script.RedisScript;
+import org.springframework.util.ClassUtils;
 
 /** Follows the advice about a log in Redis. */
 @Tag("long")
@@ -127,6 +132,87 @@ class RedisAdviceTests extends AdviceScenarios {
         app(1).start("");
 
         assertOneCluster();
+    }
+
+    @Test
+    void memberLosesItsLastWrites() {
+        createCluster(MEMBER, 1, 2, 3);
+
+        cause(
+                () -> loseLastWrites(3),
+                "holds less than Redis had acknowledged",
+                "If other nodes have kept their data, start the node again");
+        app(3).start("");
+
+        assertOneCluster();
+    }
+
+    @Test
+    void allMembersLoseTheirLastWrites() throws IOException {
+        createCluster(MEMBER, 1, 2, 3);
+        Path backup = app(1).backUp();
+
+        cause(
+                () -> loseLastWrites(1, 2, 3),
+                "holds less than Redis had acknowledged",
+                "restore a backup, with a new omnipaxos.storage.redis.key-prefix on all nodes");
+        await().until(() ->
+                running().stream().allMatch(machine -> machine.status().failure() != null));
+        app(1).set("recovery.restore-from", backup);
+        start("storage.redis.key-prefix=restored", 1, 2, 3);
+
+        assertOneCluster();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void libraryIsMissing(boolean storedInRedis) {
+        createCluster(storedInRedis ? "" : "-storage.type", 1);
+
+        cause(
+                () -> startWithoutLibrary("storage.type=redis"),
+                "Add org.springframework.boot:spring-boot-starter-data-redis",
+                "remove omnipaxos.storage.type if the log was never stored in Redis");
+        if (storedInRedis) {
+            app(1).start("");
+        } else {
+            startWithoutLibrary("-storage.type");
+        }
+
+        assertOneCluster();
+    }
+
+    @Test
+    void keyPrefixIsInvalid() {
+        createCluster("", 1);
+
+        cause(1, "storage.redis.key-prefix=shop/log", "must be 1 to 100 characters", "keep the former prefix");
+        app(1).start("storage.redis.key-prefix=log");
+
+        assertOneCluster();
+    }
+
+    private void startWithoutLibrary(String changes) {
+        ClassLoader complete =
+                ClassUtils.overrideThreadContextClassLoader(new FilteredClassLoader("org.springframework.data.redis"));
+        try {
+            app(1).start(changes);
+        } finally {
+            Thread.currentThread().setContextClassLoader(complete);
+        }
+    }
+
+    /** Puts older keys in place at once, as a failover to a lagging replica does. */
+    private void loseLastWrites(int... pids) {
+        List<String> keys = Arrays.stream(pids)
+                .mapToObj(pid -> keys("omnipaxos:" + pid))
+                .flatMap(Set::stream)
+                .toList();
+        template.execute(
+                RedisScript.of("for _, key in ipairs(KEYS) do redis.call('COPY', key, 'old:' .. key) end"), keys);
+        assertOneCluster();
+        template.execute(
+                RedisScript.of("for _, key in ipairs(KEYS) do redis.call('RENAME', 'old:' .. key, key) end"), keys);
     }
 
     private void restartRedis() throws Exception {

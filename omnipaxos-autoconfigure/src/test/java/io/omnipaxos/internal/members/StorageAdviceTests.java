@@ -109,10 +109,7 @@ class StorageAdviceTests extends AdviceScenarios {
         createCluster("", 1);
         Path backup = app(1).backUp();
         app(1).wipe().set("recovery.restore-from", backup);
-        StorageFactory full = this::storageWithoutRoomForSnapshots;
-        cause(
-                () -> app(1).start("", context -> context.registerBean(StorageFactory.class, () -> full)),
-                "No space left");
+        cause(() -> startWithFullDisk(1), "No space left");
 
         cause(1, "-recovery", "with the same omnipaxos.recovery.restore-from again");
         app(1).set("recovery.restore-from", backup).start("");
@@ -165,6 +162,85 @@ class StorageAdviceTests extends AdviceScenarios {
         assertOneCluster();
     }
 
+    @Test
+    void restoreSettingRemainsWhileTheNodesWithDataAreDown() throws IOException {
+        createCluster(MEMBER, 1, 2, 3);
+        app(1).set("recovery.restore-from", app(1).backUp());
+        await().ignoreExceptions().untilAsserted(() -> app(1).orders().put("second", "paid"));
+        stopAll();
+        app(1).wipe();
+
+        cause(1, "", "before restoring the backup", "Start them", "only if the backup is to replace its data");
+        start("", 2, 3);
+
+        assertOneCluster();
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(app(1).orders().get("second")).contains("paid"));
+    }
+
+    @Test
+    void restoredStateHasNotReachedTheOthers() throws IOException {
+        restoreOnlyOnFirstNode();
+
+        cause(1, "", "The state is restored", "start the others", "only if it predates");
+        start("", 2, 3);
+
+        assertOneCluster();
+    }
+
+    @Test
+    void othersHaveContinuedWithTheRestoredState() throws IOException {
+        restoreOnlyOnFirstNode();
+        // The copy stands for a node that stopped before it accepted the first entry.
+        FileSystemUtils.copyRecursively(app(1).directory, app(4).directory);
+        start("", 1, 2, 3);
+        assertOneCluster();
+        app(1).stop().useDirectory(app(4).directory);
+        await().ignoreExceptions().untilAsserted(() -> app(2).orders().put("second", "paid"));
+        stopAll();
+
+        cause(1, "", "The state is restored", "start the others", "only if it predates");
+        start("", 2, 3);
+
+        assertOneCluster();
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(app(1).orders().get("second")).contains("paid"));
+    }
+
+    @Test
+    void onlyNodeWithTheRestoredStateLosesItsDisk() throws IOException {
+        restoreOnlyOnFirstNode();
+        app(1).wipe();
+
+        cause(
+                2,
+                "",
+                "Waiting for the restored state",
+                "If no node has it any more, move the storage of all nodes aside");
+        machines.forEach(Machine::wipe);
+        start("", 1, 2, 3);
+
+        assertOneCluster();
+    }
+
+    private void restoreOnlyOnFirstNode() throws IOException {
+        createCluster("", 1);
+        machines.forEach(machine -> machine.set(MEMBER));
+        app(1).set("recovery.restore-from", app(1).backUp()).wipe();
+        app(1).start("");
+        for (int pid : List.of(2, 3)) {
+            app(pid).set("bootstrap=never");
+            startWithFullDisk(pid);
+        }
+        await().until(() -> app(2).status().failure() != null);
+        stopAll();
+    }
+
+    private void startWithFullDisk(int pid) {
+        StorageFactory full = () -> storageWithoutRoomForSnapshots(pid);
+        app(pid).start("", context -> context.registerBean(StorageFactory.class, () -> full));
+    }
+
     private ApplicationContextInitializer<GenericApplicationContext> withFingerprint(long fingerprint) {
         StateMachine machine = (StateMachine) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
@@ -175,8 +251,8 @@ class StorageAdviceTests extends AdviceScenarios {
         return context -> context.registerBean(StateMachine.class, () -> machine);
     }
 
-    private Storage storageWithoutRoomForSnapshots() {
-        Storage files = FileStorage.open(FileStorageSettings.of(app(1).directory, "omnipaxos", 1));
+    private Storage storageWithoutRoomForSnapshots(int pid) {
+        Storage files = FileStorage.open(FileStorageSettings.of(app(pid).directory, "omnipaxos", pid));
         return (Storage) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> {
                     if (arguments != null && arguments[0] instanceof SnapshotPart) {

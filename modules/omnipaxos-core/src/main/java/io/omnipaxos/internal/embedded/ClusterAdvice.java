@@ -98,7 +98,8 @@ final class ClusterAdvice {
         String first = restored
                 ? "The state is restored. A leader is elected when "
                         + replica.configuration().quorums().read() + " of the nodes "
-                        + replica.configuration().nodes() + " have it: start the others with an empty storage. "
+                        + replica.configuration().nodes()
+                        + " have it: start the others. Empty their storage first only if it predates the restore or recovery. "
                 : "Check that all nodes have their volumes and reach each other, and start any that are down. A StatefulSet starts them at once only with podManagementPolicy Parallel. ";
         if (empty) {
             String restore = "If all data is lost, start the nodes with omnipaxos.recovery.restore-from";

@@ -35,8 +35,9 @@ final class ForeignLeaderWatch {
         checks = differs ? checks + 1 : 0;
         if (checks == CHECKS_UNTIL_WARNING) {
             LOGGER.warn(
-                    "The jobs {} do not run, because the leader has only other jobs: {}. If it is another application in the same"
-                            + " database, give this one its own omnipaxos.cluster-id",
+                    "The jobs {} do not run, because the leader has only other jobs: {}. Only if it is another application in the same"
+                            + " database, stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id:"
+                            + " it starts with empty maps and job records, and repeats its run-once work",
                     own,
                     ofLeader);
         }

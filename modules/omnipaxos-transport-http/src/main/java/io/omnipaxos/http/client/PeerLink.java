@@ -313,8 +313,9 @@ public final class PeerLink {
             strangerWasLogged = true;
             logger.warn(
                     "Node {}: node {} does not count this node as a member of the cluster. Unless node {} has yet"
-                            + " to learn of the last change of members, correct omnipaxos.pid, or let the cluster"
-                            + " admit this node with omnipaxos.join",
+                            + " to learn of the last change of members, check omnipaxos.pid and omnipaxos.peers."
+                            + " Only if this node has no data to keep, move its storage aside, replace omnipaxos.peers with"
+                            + " omnipaxos.join, and add it with the endpoint's action 'reconfigure'. With its present storage, it would not join, and could lead a second cluster",
                     settings.pid(),
                     peer,
                     peer);

@@ -111,7 +111,8 @@ final class Problems {
                                 + (kind == Kind.OTHER
                                         ? ""
                                         : ", or use @LeaderOnly(name = \"...\") with a name that only the nodes with this job declare")
-                                + ". If the leader is another application, give this one its own omnipaxos.cluster-id";
+                                + ". Only if the leader is another application, stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id:"
+                                + " it starts with empty maps and job records, and repeats its run-once work";
             case NOT_STARTED ->
                 "its leader does not start it. The log and the health details of that node have the cause";
             case SCHEDULER_BUSY ->
