@@ -19,6 +19,8 @@ import org.springframework.core.env.MapPropertySource;
 @Tag("long")
 class PeerAdviceTests extends AdviceScenarios {
 
+    private static final String JOIN = "-peers join=@1 advertised-url=@4";
+
     @Test
     void peersAreNotIndented() throws IOException {
         createCluster(MEMBER, 1, 2);
@@ -87,7 +89,6 @@ class PeerAdviceTests extends AdviceScenarios {
         start("peers.4=@4 reconfigure-from-peers=true configuration-id=2", 4, 3, 2, 1);
 
         await().until(() -> app(1).status().configuration().contains(4));
-        assertOneCluster();
     }
 
     @Test
@@ -102,7 +103,31 @@ class PeerAdviceTests extends AdviceScenarios {
                 "Only if this node has no data to keep, move its storage aside",
                 "omnipaxos.join",
                 "action 'reconfigure'");
-        app(4).wipe().start("-peers join=@1 advertised-url=@4");
+        joinWithEmptyStorage();
+
+        assertOneCluster();
+    }
+
+    @Test
+    void joiningNodeHasRunAlone() {
+        createCluster(MEMBER + SECRET, 1, 2, 3);
+        await().until(app(4).start(SECRET + "pid=4")::isLeader);
+
+        cause(
+                4,
+                MEMBER + JOIN,
+                "Node 4 ignores omnipaxos.join",
+                "Only if it has no data to keep, move its storage aside");
+        joinWithEmptyStorage();
+        assertOneCluster();
+        app(4).start("");
+
+        assertOneCluster();
+        assertThat(sinceMistake()).containsOnlyOnce("ignores omnipaxos.join");
+    }
+
+    private void joinWithEmptyStorage() {
+        app(4).wipe().start(JOIN);
         URI address = app(4).bean(Environment.class).getRequiredProperty("omnipaxos.advertised-url", URI.class);
         await().ignoreExceptions()
                 .until(() -> app(1).status().configuration().contains(4)

@@ -157,6 +157,14 @@ public final class NodeFactory {
     }
 
     private void sayWhatHolds(ClusterConfiguration stored) {
+        if (member.get() != null && stored.peersOf(settings.pid()).isEmpty()) {
+            LOG.warn(
+                    "Node {} ignores omnipaxos.join and leads alone, because its storage belongs to a cluster with no other member."
+                            + " If the cluster to join is running, there are two leaders: stop this node. Only if it has no data to keep,"
+                            + " move its storage aside, and start it again",
+                    settings.pid());
+            return;
+        }
         if (member.get() != null) {
             LOG.info(
                     "Node {} continues with the stored configuration {} of the nodes {} and does not request one"
