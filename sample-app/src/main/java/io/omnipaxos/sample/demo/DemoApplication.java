@@ -5,6 +5,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -18,7 +19,8 @@ public class DemoApplication {
     private static final DateTimeFormatter START_TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
 
     @Bean
-    List<NodeProcess> nodes(DemoProperties properties) {
+    List<NodeProcess> nodes(DemoProperties properties, @Value("${server.port:8080}") int ownPort) {
+        FreePorts.reserve(ownPort);
         // Old data would show the time since the last demo as missed runs.
         String start = START_TIME.format(ZonedDateTime.now(ZoneId.systemDefault()));
         NodeCommand command =

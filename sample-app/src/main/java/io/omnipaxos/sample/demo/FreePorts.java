@@ -25,9 +25,17 @@ public final class FreePorts {
 
     private FreePorts() {}
 
+    /** Excludes a port on which this process will listen later. */
+    static void reserve(int port) {
+        GIVEN.add(port);
+    }
+
     /** Returns unused ports on the loopback interface that no other caller in this process has received. */
     public static List<Integer> find(int count) {
-        RandomGenerator random = RandomGenerator.getDefault();
+        return find(count, RandomGenerator.getDefault());
+    }
+
+    static List<Integer> find(int count, RandomGenerator random) {
         List<Integer> found = new ArrayList<>();
         for (int attempt = 0; attempt < ATTEMPTS && found.size() < count; attempt++) {
             int port = random.nextInt(FIRST, END);
