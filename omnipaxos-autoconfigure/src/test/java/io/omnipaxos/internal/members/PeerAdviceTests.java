@@ -89,6 +89,7 @@ class PeerAdviceTests extends AdviceScenarios {
         start("peers.4=@4 reconfigure-from-peers=true configuration-id=2", 4, 3, 2, 1);
 
         await().until(() -> app(1).status().configuration().contains(4));
+        assertOneCluster();
     }
 
     @Test
@@ -139,8 +140,6 @@ class PeerAdviceTests extends AdviceScenarios {
                                 .reconfigure(Set.of(1L, 2L, 3L, 4L), Map.of(4L, address))
                                 .join()
                                 .contains(4));
-
-        assertOneCluster();
     }
 
     @Test
