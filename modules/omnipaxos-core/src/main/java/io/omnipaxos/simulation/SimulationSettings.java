@@ -11,17 +11,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * A cluster that is to be simulated. Times are those of the default settings: ticks of 50 ms, an election timeout and a
  * lease of 500 ms.
  *
- * @param seed of all chance
+ * @param seed determines every random choice
  * @param nodes how many members there are at first, with pids from 1
  * @param spares how many nodes there are besides, with the pids that follow
  * @param quorums of the members
  * @param link how messages are carried at first
- * @param syncNanos how long a disk takes to sync, half as much again at most and half as much at least
+ * @param syncNanos how long a disk takes to sync, which varies by up to 50 % in either direction
  * @param disks what the disks are made of
  * @param clockDrift how far the rate of each clock is off at most, drawn from the seed, as a fraction; the nodes are
  *     configured for 0.01
@@ -57,7 +58,7 @@ public record SimulationSettings(
             if (this == MEMORY) {
                 return new MemoryDisk(random, syncNanos);
             }
-            // So small that compaction deletes some.
+            // The segments are small, so that compaction deletes some even in a short run.
             int segmentBytes = LEAST_SEGMENT_BYTES << random.nextInt(4);
             Path directory = Path.of("data");
             return new FileDisk(
@@ -71,7 +72,7 @@ public record SimulationSettings(
     /** The election timeout of all nodes. */
     public static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 
-    /** More than any run takes. */
+    /** No run writes this many entries, so nodes take no snapshots by default. */
     private static final long MANY_ENTRIES = 1L << 40;
 
     public SimulationSettings {
@@ -126,147 +127,42 @@ public record SimulationSettings(
     }
 
     SimulationSettings withSeed(long other) {
-        return new SimulationSettings(
-                other,
-                nodes,
-                spares,
-                quorums,
-                link,
-                syncNanos,
-                disks,
-                clockDrift,
-                drainNanos,
-                messageBytes,
-                snapshotEntries,
-                election);
+        return with(copy -> copy.seed = other);
     }
 
     public SimulationSettings withQuorums(Quorums other) {
-        return new SimulationSettings(
-                seed,
-                nodes,
-                spares,
-                other,
-                link,
-                syncNanos,
-                disks,
-                clockDrift,
-                drainNanos,
-                messageBytes,
-                snapshotEntries,
-                election);
+        return with(copy -> copy.quorums = other);
     }
 
     public SimulationSettings withElection(ElectionAlgorithm other) {
-        return new SimulationSettings(
-                seed,
-                nodes,
-                spares,
-                quorums,
-                link,
-                syncNanos,
-                disks,
-                clockDrift,
-                drainNanos,
-                messageBytes,
-                snapshotEntries,
-                other);
+        return with(copy -> copy.election = other);
     }
 
     public SimulationSettings withSpares(int other) {
-        return new SimulationSettings(
-                seed,
-                nodes,
-                other,
-                quorums,
-                link,
-                syncNanos,
-                disks,
-                clockDrift,
-                drainNanos,
-                messageBytes,
-                snapshotEntries,
-                election);
+        return with(copy -> copy.spares = other);
     }
 
     public SimulationSettings withLink(LinkConditions other) {
-        return new SimulationSettings(
-                seed,
-                nodes,
-                spares,
-                quorums,
-                other,
-                syncNanos,
-                disks,
-                clockDrift,
-                drainNanos,
-                messageBytes,
-                snapshotEntries,
-                election);
+        return with(copy -> copy.link = other);
     }
 
     public SimulationSettings withClockDrift(double other) {
-        return new SimulationSettings(
-                seed,
-                nodes,
-                spares,
-                quorums,
-                link,
-                syncNanos,
-                disks,
-                other,
-                drainNanos,
-                messageBytes,
-                snapshotEntries,
-                election);
+        return with(copy -> copy.clockDrift = other);
     }
 
     public SimulationSettings withDisks(Disks other) {
-        return new SimulationSettings(
-                seed,
-                nodes,
-                spares,
-                quorums,
-                link,
-                syncNanos,
-                other,
-                clockDrift,
-                drainNanos,
-                messageBytes,
-                snapshotEntries,
-                election);
+        return with(copy -> copy.disks = other);
     }
 
     public SimulationSettings withSnapshots(long entries, int largestMessage) {
-        return new SimulationSettings(
-                seed,
-                nodes,
-                spares,
-                quorums,
-                link,
-                syncNanos,
-                disks,
-                clockDrift,
-                drainNanos,
-                largestMessage,
-                entries,
-                election);
+        return with(copy -> {
+            copy.snapshotEntries = entries;
+            copy.messageBytes = largestMessage;
+        });
     }
 
     public SimulationSettings withDrain(Duration longest) {
-        return new SimulationSettings(
-                seed,
-                nodes,
-                spares,
-                quorums,
-                link,
-                syncNanos,
-                disks,
-                clockDrift,
-                longest.toNanos(),
-                messageBytes,
-                snapshotEntries,
-                election);
+        return with(copy -> copy.drainNanos = longest.toNanos());
     }
 
     ClusterConfiguration configuration() {
@@ -288,5 +184,37 @@ public record SimulationSettings(
                 .bootstrap(new BootstrapSettings(true, 1, null, null, 0))
                 .snapshots(snapshotEntries, Long.MAX_VALUE)
                 .build();
+    }
+
+    private SimulationSettings with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
+        return new SimulationSettings(
+                copy.seed,
+                nodes,
+                copy.spares,
+                copy.quorums,
+                copy.link,
+                syncNanos,
+                copy.disks,
+                copy.clockDrift,
+                copy.drainNanos,
+                copy.messageBytes,
+                copy.snapshotEntries,
+                copy.election);
+    }
+
+    /** A mutable copy of the components that can be replaced. */
+    private final class Copy {
+        long seed = seed();
+        int spares = spares();
+        Quorums quorums = quorums();
+        LinkConditions link = link();
+        Disks disks = disks();
+        double clockDrift = clockDrift();
+        long drainNanos = drainNanos();
+        int messageBytes = messageBytes();
+        long snapshotEntries = snapshotEntries();
+        ElectionAlgorithm election = election();
     }
 }
