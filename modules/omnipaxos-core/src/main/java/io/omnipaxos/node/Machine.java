@@ -2,6 +2,7 @@ package io.omnipaxos.node;
 
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.internal.concurrent.AnswerThreads;
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -31,7 +32,7 @@ final class Machine implements Host {
 
     @Override
     public ScheduledExecutorService thread(String name) {
-        ThreadFactory threads = work -> named(name).newThread(() -> {
+        ThreadFactory threads = work -> Daemons.thread(name, () -> {
             try {
                 work.run();
             } catch (VirtualMachineError error) {
@@ -74,19 +75,11 @@ final class Machine implements Host {
 
     @Override
     public ExecutorService threads(String name) {
-        return new AnswerThreads(named(name), AnswerThreads.USUAL, 1000);
+        return new AnswerThreads(work -> Daemons.thread(name, work), AnswerThreads.USUAL, 1000);
     }
 
     @Override
     public boolean startsCold() {
         return true;
-    }
-
-    private static ThreadFactory named(String name) {
-        return work -> {
-            Thread thread = new Thread(work, name);
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 }

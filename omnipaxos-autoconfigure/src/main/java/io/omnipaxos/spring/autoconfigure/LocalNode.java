@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.spring.binding.PodName;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.cloud.CloudPlatform;
@@ -84,11 +86,8 @@ final class LocalNode {
 
     /** The JDK resolves the name that it returns, which can take seconds, so the startup waits only briefly. */
     private static String lookUpHostName() {
-        return CompletableFuture.supplyAsync(PodName::hostName, lookup -> {
-                    Thread thread = new Thread(lookup, "omnipaxos-host-name");
-                    thread.setDaemon(true);
-                    thread.start();
-                })
+        Executor thread = task -> Daemons.thread("omnipaxos-host-name", task).start();
+        return CompletableFuture.supplyAsync(PodName::hostName, thread)
                 .completeOnTimeout("", LOOKUP_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
     }

@@ -1,5 +1,6 @@
 package io.omnipaxos.storage.file;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -21,19 +23,15 @@ import org.slf4j.LoggerFactory;
  */
 final class DeletedFiles {
 
+    private static final ThreadFactory THREADS = work -> Daemons.thread("omnipaxos-deleted-files", work);
+
     private static final Logger log = LoggerFactory.getLogger(DeletedFiles.class);
 
     /** Each is open until then. */
     private static final int MOST_WAITING = 16;
 
     private final ThreadPoolExecutor thread =
-            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DeletedFiles::newThread);
-
-    private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "omnipaxos-deleted-files");
-        thread.setDaemon(true);
-        return thread;
-    }
+            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), THREADS);
 
     /** Takes the name away at once. */
     void delete(Path file) throws IOException {

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.guard.Suspensions;
 import io.omnipaxos.leadership.LeaseState;
 import java.time.Duration;
@@ -53,11 +54,7 @@ final class OpenTransactions {
     }
 
     private static Executor threads(String name) {
-        return task -> {
-            Thread thread = new Thread(null, task, name, 0, false);
-            thread.setDaemon(true);
-            thread.start();
-        };
+        return task -> Daemons.isolatedThread(name, task).start();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jdbc.DirectSource;
 import io.omnipaxos.internal.prose.Sentences;
 import java.sql.Connection;
@@ -155,19 +156,16 @@ final class SideConnections {
     /** Uses a thread, because a driver may wait without a limit, and ignore interrupts. */
     private static Connection open(DirectSource source) throws TimeoutException {
         CompletableFuture<Connection> opened = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        Connection connection = source.connect();
-                        if (!opened.complete(connection)) {
-                            JdbcUtils.closeConnection(connection);
-                        }
-                    } catch (SQLException | RuntimeException failure) {
-                        opened.completeExceptionally(failure);
-                    }
-                },
-                "omnipaxos-side-connection");
-        thread.setDaemon(true);
+        Thread thread = Daemons.thread("omnipaxos-side-connection", () -> {
+            try {
+                Connection connection = source.connect();
+                if (!opened.complete(connection)) {
+                    JdbcUtils.closeConnection(connection);
+                }
+            } catch (SQLException | RuntimeException failure) {
+                opened.completeExceptionally(failure);
+            }
+        });
         thread.start();
         try {
             return opened.orTimeout(CONNECT_SECONDS, TimeUnit.SECONDS).join();

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.database;
 
 import io.omnipaxos.database.DatabaseException;
+import io.omnipaxos.internal.concurrent.Daemons;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -33,7 +34,8 @@ final class ReservedConnection implements AutoCloseable {
     private static final Duration CANCEL_TIMEOUT = Duration.ofMillis(500);
 
     private final Duration timeout;
-    private final ExecutorService threads = Executors.newCachedThreadPool(ReservedConnection::newThread);
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(task -> Daemons.isolatedThread("omnipaxos-database-connection", task));
     private final Connector connector;
     private final ReentrantLock lock = new ReentrantLock(true);
     private volatile boolean closed;
@@ -44,13 +46,6 @@ final class ReservedConnection implements AutoCloseable {
     ReservedConnection(DataSource dataSource, Duration timeout) {
         this.timeout = timeout;
         this.connector = new Connector(dataSource, threads, timeout, timeout.plus(CANCEL_TIMEOUT));
-    }
-
-    /** The thread inherits no thread-local values, which could make a routing data source select a tenant's database. */
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(null, task, "omnipaxos-database-connection", 0, false);
-        thread.setDaemon(true);
-        return thread;
     }
 
     Duration timeout() {

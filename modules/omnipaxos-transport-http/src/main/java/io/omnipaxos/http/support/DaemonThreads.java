@@ -1,5 +1,6 @@
 package io.omnipaxos.http.support;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
@@ -22,11 +23,7 @@ public final class DaemonThreads {
     }
 
     public static ThreadFactory named(long pid, String role) {
-        return work -> {
-            Thread thread = new Thread(work, "omnipaxos-" + pid + "-" + role);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return work -> Daemons.thread("omnipaxos-" + pid + "-" + role, work);
     }
 
     /** Creates a timer with one thread, which starts with the first task. */

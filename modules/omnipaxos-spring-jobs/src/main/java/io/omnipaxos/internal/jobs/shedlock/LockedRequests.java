@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.engine.Schedule;
@@ -39,9 +40,7 @@ record LockedRequests(String job, NodeJobs node, AdoptedLock lock, ExternalLock 
     }
 
     private static void onOwnThread(Runnable task) {
-        Thread thread = new Thread(null, task, "omnipaxos-shedlock", 0, false);
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.isolatedThread("omnipaxos-shedlock", task).start();
     }
 
     /** A request waits for a run in progress. Another caller may soon release the lock, so one extra run is left to try it. */
