@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Takes key and trust of mutual TLS from an SSL bundle, and follows the bundle when it is renewed. A renewal that cannot
@@ -131,10 +132,7 @@ public final class BundledTls {
     }
 
     private static String rootMessage(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null && root.getCause() != root) {
-            root = root.getCause();
-        }
+        Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
         return String.valueOf(root.getMessage() == null ? root : root.getMessage());
     }
 

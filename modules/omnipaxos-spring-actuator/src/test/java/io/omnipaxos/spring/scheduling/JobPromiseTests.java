@@ -223,7 +223,8 @@ class JobPromiseTests {
                         "Failing RunFailed",
                         s -> s.start(node -> {
                                             // A timeout counts real time.
-                                            node.options = new JobOptions(JOB, "", false, false, Duration.ofNanos(1));
+                                            node.options = new JobOptions(
+                                                    JOB, "", false, false, Duration.ofNanos(1), false, false);
                                             return DAILY.apply(node);
                                         })
                                         .leader

@@ -94,7 +94,7 @@ class PassedTimeTests {
         withdrawCallsBeforeLongOutage();
 
         SimulatedNode successor = cluster.node();
-        successor.options = new JobOptions(JOB, "", false, true, Duration.ZERO);
+        successor.options = new JobOptions(JOB, "", false, true, Duration.ZERO, false, false);
         cluster.elect(successor.cron(EVERY_TEN_SECONDS));
         cluster.pass("2s");
 
@@ -298,7 +298,7 @@ class PassedTimeTests {
 
     private void abandonRunInOutageUntil(String end) {
         SimulatedNode leader = cluster.node();
-        leader.options = new JobOptions(JOB, "", false, false, Duration.ofSeconds(3));
+        leader.options = new JobOptions(JOB, "", false, false, Duration.ofSeconds(3), false, false);
         cluster.elect(leader.cron("10,50 0 * * * *"));
         Admission otherWork = leader.admit();
         leader.work = () -> {

@@ -82,7 +82,7 @@ final class SimulatedNode implements Leadership {
     Runnable work = () -> {};
     boolean adviceSkips;
     boolean leavesCallsRunning;
-    JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false);
+    JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false, Duration.ZERO, false, false);
     Consumer<Runnable> wrapper = Runnable::run;
     Consumer<Runnable> advice = Runnable::run;
     int callsOfTimer = 1;
@@ -189,13 +189,13 @@ final class SimulatedNode implements Leadership {
     }
 
     SimulatedNode options(String name, boolean catchUp, boolean rerun) {
-        options = new JobOptions(name, "", catchUp, rerun);
+        options = new JobOptions(name, "", catchUp, rerun, Duration.ZERO, false, false);
         return this;
     }
 
     SimulatedNode named() {
         options = new JobOptions(
-                options.name(), "name", options.catchUp(), options.rerunInterrupted(), options.timeout());
+                options.name(), "name", options.catchUp(), options.rerunInterrupted(), options.timeout(), false, false);
         return this;
     }
 

@@ -1,10 +1,10 @@
 package io.omnipaxos.internal.transaction;
 
+import io.omnipaxos.internal.reflection.Proxies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecutionListener;
 
@@ -20,11 +20,7 @@ public final class Listeners {
      */
     public static <T extends TransactionExecutionListener> @Nullable T ensure(
             Object bean, Class<T> type, Function<ConfigurableTransactionManager, @Nullable T> factory) {
-        Object target = AopProxyUtils.getSingletonTarget(bean);
-        if (target != null) {
-            return ensure(target, type, factory);
-        }
-        if (!(bean instanceof ConfigurableTransactionManager manager)) {
+        if (!(Proxies.targetOf(bean) instanceof ConfigurableTransactionManager manager)) {
             return null;
         }
         // The application may have set an immutable or shared collection.

@@ -58,10 +58,6 @@ public final class LeaderAddress {
         }
     }
 
-    long ownPid() {
-        return ownPid;
-    }
-
     /** Whether this node may do the work itself. */
     boolean isHere() {
         return here.getAsBoolean();

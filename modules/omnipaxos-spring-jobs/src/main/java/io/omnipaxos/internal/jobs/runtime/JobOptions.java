@@ -34,16 +34,6 @@ public record JobOptions(
         this(name, leadership, catchUp, rerunInterrupted, timeout, waitForUnfinished, lockedElsewhere, null);
     }
 
-    /** Creates the options of a method that does not wait for a silent node, and has no other lock. */
-    public JobOptions(String name, String leadership, boolean catchUp, boolean rerunInterrupted, Duration timeout) {
-        this(name, leadership, catchUp, rerunInterrupted, timeout, false, false);
-    }
-
-    /** Creates options without a timeout. */
-    public JobOptions(String name, String leadership, boolean catchUp, boolean rerunInterrupted) {
-        this(name, leadership, catchUp, rerunInterrupted, Duration.ZERO);
-    }
-
     public JobPolicy policy(Duration gracePeriod) {
         return new JobPolicy(
                 !leadership.isEmpty(),
