@@ -26,6 +26,7 @@ import org.springframework.core.NestedExceptionUtils;
 public final class BundledTls {
 
     private static final Logger LOG = LoggerFactory.getLogger(BundledTls.class);
+
     private static final String PROPERTY = "omnipaxos.transport.ssl-bundle";
 
     private final String name;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.validation.TlsAdvice;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Transport;
 import io.omnipaxos.spring.binding.PropertyText;
 import io.omnipaxos.spring.transport.BaseUrl;
@@ -82,7 +83,7 @@ final class SecurityChecks {
         Consumer<String> plain = url -> reject(
                 "transport.sslBundle",
                 "is the only peer authentication, but the peer at " + url + " is not reached by https; write https://"
-                        + " in the URLs of peers. Only if the messages need no encryption, replace the bundle with omnipaxos.transport.shared-secret on all nodes");
+                        + " in the URLs of peers. " + TlsAdvice.WITHOUT_ENCRYPTION);
         members()
                 .filter(url -> !url.toLowerCase(Locale.ROOT).startsWith("https:"))
                 .findFirst()

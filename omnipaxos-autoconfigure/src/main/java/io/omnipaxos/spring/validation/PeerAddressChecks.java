@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.validation;
 
+import io.omnipaxos.internal.validation.TlsAdvice;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.transport.BaseUrl;
@@ -75,6 +76,6 @@ public final class PeerAddressChecks {
         return new StartupFault(
                 "Peers are authenticated only by the certificates of omnipaxos.transport.ssl-bundle, but the peer at "
                         + url + " is not reached by https",
-                "Write https:// in the URLs of peers. Only if the messages need no encryption, replace the bundle with omnipaxos.transport.shared-secret on all nodes.");
+                "Write https:// in the URLs of peers. " + TlsAdvice.WITHOUT_ENCRYPTION + ".");
     }
 }

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.jobs;
 import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
+import io.omnipaxos.internal.jobs.report.ForeignLeaderWatch;
 import io.omnipaxos.internal.jobs.report.JobReport;
 import io.omnipaxos.internal.jobs.report.JobReporter;
 import io.omnipaxos.internal.jobs.report.KeyReport;

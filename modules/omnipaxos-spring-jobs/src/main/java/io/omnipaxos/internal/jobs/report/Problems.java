@@ -18,6 +18,10 @@ import java.util.Set;
 /** Words each problem with its fix. A keyed job has options where a method has attributes. */
 final class Problems {
 
+    static final String SEPARATE_APPLICATIONS =
+            "stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id:"
+                    + " it starts with empty maps and job records, and repeats its run-once work";
+
     /** What a node with an exhausted pool causes: runs fail, or wait and hold the threads of others. */
     private static final Set<Reason> OF_SICK_NODE = Set.of(
             Reason.FAILED,
@@ -111,8 +115,7 @@ final class Problems {
                                 + (kind == Kind.OTHER
                                         ? ""
                                         : ", or use @LeaderOnly(name = \"...\") with a name that only the nodes with this job declare")
-                                + ". Only if the leader is another application, stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id:"
-                                + " it starts with empty maps and job records, and repeats its run-once work";
+                                + ". Only if the leader is another application, " + SEPARATE_APPLICATIONS;
             case NOT_STARTED ->
                 "its leader does not start it. The log and the health details of that node have the cause";
             case SCHEDULER_BUSY ->

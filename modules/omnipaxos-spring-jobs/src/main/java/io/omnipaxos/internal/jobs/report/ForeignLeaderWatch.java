@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.jobs;
+package io.omnipaxos.internal.jobs.report;
 
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.service.job.JobService;
@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Recognizes a leader of another application by its jobs: it has some, but none of this node's. Used by the ticking thread only. */
-final class ForeignLeaderWatch {
+public final class ForeignLeaderWatch {
 
-    static final int TICKS_PER_CHECK = 100;
+    public static final int TICKS_PER_CHECK = 100;
 
     /** A minute, for a deployment that replaces all jobs. */
     private static final int CHECKS_UNTIL_WARNING = 6;
@@ -22,7 +22,7 @@ final class ForeignLeaderWatch {
 
     private long checks;
 
-    void check(Map<String, Job> declared, Set<String> known, JobService records) {
+    public void check(Map<String, Job> declared, Set<String> known, JobService records) {
         long token = Math.max(1, records.leaderToken());
         List<String> ofLeader = known.stream()
                 .filter(name -> records.outline(name).turn().token() == token)
@@ -36,8 +36,7 @@ final class ForeignLeaderWatch {
         if (checks == CHECKS_UNTIL_WARNING) {
             LOGGER.warn(
                     "The jobs {} do not run, because the leader has only other jobs: {}. Only if it is another application in the same"
-                            + " database, stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id:"
-                            + " it starts with empty maps and job records, and repeats its run-once work",
+                            + " database, " + Problems.SEPARATE_APPLICATIONS,
                     own,
                     ofLeader);
         }
