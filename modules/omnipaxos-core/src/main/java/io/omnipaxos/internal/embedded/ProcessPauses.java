@@ -14,12 +14,6 @@ final class ProcessPauses {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
 
-    /** The part of the lease that a pause must take. The next pause may be somewhat longer. */
-    private static final double NEAR_MISS = 0.6;
-
-    /** In election timeouts: for how long a started application still runs code for the first time. */
-    private static final int WARM_UP = 20;
-
     private static final long AFTER_ONE = TimeUnit.MINUTES.toNanos(1);
     private static final long AFTER_SEVERAL = TimeUnit.MINUTES.toNanos(10);
 
@@ -48,7 +42,7 @@ final class ProcessPauses {
         long previous = tickNanos;
         tickNanos = nowNanos;
         if (started && warmAtNanos == Long.MAX_VALUE) {
-            warmAtNanos = nowNanos + WARM_UP * timings.electionTimeout();
+            warmAtNanos = nowNanos + timings.warmUp();
         }
         if (previous < warmAtNanos && nowNanos >= warmAtNanos) {
             neededUntilNanos.clear();
@@ -56,7 +50,7 @@ final class ProcessPauses {
             reportedLeaseNanos = 0;
         }
         long gap = nowNanos - Math.min(previous, nowNanos);
-        if (gap <= timings.lease() * NEAR_MISS || gap >= timings.grace()) {
+        if (gap <= timings.harmlessPause() || gap >= timings.grace()) {
             return;
         }
         if (nowNanos < warmAtNanos && !excusedOne) {

@@ -136,4 +136,14 @@ public record Timings(
                 ? 0
                 : Math.max(requested, Math.min(grace, (long) (requested * GRACE / EXTENDED_LEASE)));
     }
+
+    /** Returns the longest pause that needs no extended lease. It leaves a margin, because the next pause may be longer. */
+    public long harmlessPause() {
+        return (long) (lease() * 0.6);
+    }
+
+    /** Returns for how long a started application still runs code for the first time. */
+    public long warmUp() {
+        return 20 * electionTimeout();
+    }
 }

@@ -138,6 +138,7 @@ final class FencedDatabase {
         return openTransactions.entry(isConnected, () -> {
             Runnable request = cancelRequest.get();
             Aborts.abort(connection);
+            // The abort cannot cancel the statement of a connection that was already closed.
             if (request != null) {
                 request.run();
             }

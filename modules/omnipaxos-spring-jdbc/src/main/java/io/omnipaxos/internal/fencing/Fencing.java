@@ -12,8 +12,6 @@ import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.aopalliance.intercept.MethodInvocation;
@@ -34,7 +32,7 @@ public final class Fencing implements CallFencing {
     private final @Nullable FencingSettings settings;
     private final @Nullable TransactionManagers managers;
 
-    private final Set<FencedMethod> reportedInterrupts = ConcurrentHashMap.newKeySet();
+    private final AbandonedStatements abandonedStatements = new AbandonedStatements();
     private volatile boolean hasTasks;
     private volatile Runnable onUse = () -> {};
 
@@ -181,10 +179,8 @@ public final class Fencing implements CallFencing {
         try {
             return work.proceed();
         } catch (Exception failure) {
-            if (managers != null
-                    && StatementCancellation.isMissingAfter(failure)
-                    && reportedInterrupts.add(FencedMethod.of(invocation))) {
-                StatementCancellation.warnOfMissing(FencedMethod.of(invocation));
+            if (managers != null) {
+                abandonedStatements.check(invocation, failure);
             }
             throw failure;
         }

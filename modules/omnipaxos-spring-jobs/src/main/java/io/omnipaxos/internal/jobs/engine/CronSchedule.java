@@ -209,7 +209,7 @@ public final class CronSchedule implements Schedule {
         long now = situation.now();
         return time > now
                         || situation.runs().latest(times, job, now).holdsBack(time, situation.gapEnd())
-                        || PreviousRuns.awaitsRerun(job, key(), time, times.after(time) - time, now)
+                        || awaitsRerun(job, time, times.after(time) - time, now)
                 ? null
                 : new Due(time, isExpired(time, record, situation) ? Trigger.CATCH_UP : Trigger.SCHEDULE, time);
     }

@@ -146,7 +146,7 @@ public record PeriodicSchedule(
     public @Nullable Due due(JobRecord job, ScheduleRecord record, Situation situation) {
         long time = record.cursor();
         long now = situation.now();
-        if (time > now || PreviousRuns.awaitsRerun(job, key(), time, millis(period), now)) {
+        if (time > now || awaitsRerun(job, time, millis(period), now)) {
             return null;
         }
         // After a slow write, a run can be claimed before the later periods are passed over. Those must stay in the

@@ -12,9 +12,6 @@ import java.util.Map;
 /** Follows the runs of a cron schedule in the record, which also covers work that continues on other threads. Not thread-safe. */
 final class PreviousRuns {
 
-    /** Suffices for a tick and the write of a claim. */
-    private static final long START_MILLIS = 1000;
-
     /** When each run was last seen in progress. Unlike its recorded duration, this includes the time in an executor's queue. */
     private final Map<Turn, Long> lastSeen = new HashMap<>();
 
@@ -40,20 +37,6 @@ final class PreviousRuns {
         boolean hasDelayed(long time, long gapEnd) {
             return time <= startedAt || (time <= end && backlogSince <= gapEnd);
         }
-    }
-
-    /**
-     * Whether a due time must wait for a rerun, as it does for a late run until that has lasted for one interval. It still starts before
-     * the following time, which a slow job would otherwise skip.
-     */
-    static boolean awaitsRerun(JobRecord job, String schedule, long time, long interval, long now) {
-        return now - time < interval - START_MILLIS
-                && job.runs().stream()
-                        .filter(RunRecord::isRunning)
-                        .map(RunRecord::claim)
-                        .anyMatch(claim -> claim.trigger() == RunRecord.Trigger.RERUN
-                                && claim.schedule().equals(schedule)
-                                && Math.abs(now - claim.startedAt()) < interval);
     }
 
     void observe(JobRecord job, long now) {

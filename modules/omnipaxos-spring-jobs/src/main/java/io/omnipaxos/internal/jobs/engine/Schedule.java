@@ -4,6 +4,7 @@ import io.omnipaxos.service.job.JobCommand.Declared;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.PassedTimes.Reason;
+import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
 import java.time.Duration;
@@ -22,6 +23,9 @@ public sealed interface Schedule permits CronSchedule, InstantSchedule, Periodic
 
     /** A cursor that is further in the future was written by a wrong clock. */
     long CLOCK_TOLERANCE = Duration.ofMinutes(1).toMillis();
+
+    /** A run starts within this time, which covers a tick and the write of its claim. */
+    long START_MILLIS = 1000;
 
     /** Identifies the schedule in the job's record, and describes it to operators. */
     String key();
@@ -50,6 +54,20 @@ public sealed interface Schedule permits CronSchedule, InstantSchedule, Periodic
     /** The run that is due, or null. Valid only if there is no {@link #adjustment}. */
     @Nullable
     Due due(JobRecord job, ScheduleRecord record, Situation situation);
+
+    /**
+     * Whether a due time must wait for a rerun, as it does for a late run until that has lasted for one interval. It still starts before
+     * the following time, which a slow job would otherwise skip.
+     */
+    default boolean awaitsRerun(JobRecord job, long time, long interval, long now) {
+        return now - time < interval - START_MILLIS
+                && job.runs().stream()
+                        .filter(RunRecord::isRunning)
+                        .map(RunRecord::claim)
+                        .anyMatch(claim -> claim.trigger() == Trigger.RERUN
+                                && claim.schedule().equals(key())
+                                && Math.abs(now - claim.startedAt()) < interval);
+    }
 
     /**
      * The schedule's past on this node.
