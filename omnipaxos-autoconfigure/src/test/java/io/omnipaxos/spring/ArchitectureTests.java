@@ -29,8 +29,10 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.reflection.NonPublicMember;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.NodeStatus;
@@ -188,6 +190,21 @@ class ArchitectureTests {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.hc..", "io.omnipaxos.spring.http.core5..");
+
+    /** The public checks have side effects. The test kit and Spring Integration's context make them on the application's behalf. */
+    @ArchTest
+    static final ArchRule theLibraryChecksALeadershipThroughItsView = noClasses()
+            .that()
+            .areNotAssignableTo(Leadership.class)
+            .and()
+            .areNotAssignableTo(LeadershipView.class)
+            .and()
+            .resideOutsideOfPackages("io.omnipaxos.spring.integration", "io.omnipaxos.spring.test..")
+            .should()
+            .accessTargetWhere(describe(
+                    "is a check with side effects; use LeadershipView",
+                    access -> access.getTargetOwner().isAssignableTo(Leadership.class)
+                            && access.getName().matches("isLeader|holdsLease")));
 
     /** A callback is a method of the application. */
     @ArchTest

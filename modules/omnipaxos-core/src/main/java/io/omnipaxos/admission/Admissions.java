@@ -7,7 +7,6 @@ import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.internal.token.TokenRenewal;
-import io.omnipaxos.internal.token.WorkMonitor;
 import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -22,12 +21,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets leader-only work in while the lease holds, and knows what is running. The check and the count are ordered so that
+ * Admits leader-only work while the lease holds, and knows what is running. The check and the count are ordered so that
  * work is either seen by the drain or refused: it is counted first and checked afterwards.
  *
  * <p>Each instance has its own key in the {@link WorkContext}, so a thread can work for several leaderships at once.
@@ -40,7 +40,7 @@ public final class Admissions {
 
     private final LeaseClock clock;
     private final Supplier<NotLeaderException> refusal;
-    private final TokenRenewal renewal;
+    private final WorkOwner owner;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
     private final WorkContext.Key<AdmittedWork> key;
 
@@ -50,17 +50,14 @@ public final class Admissions {
     private final Queue<Drain> drains = new ConcurrentLinkedQueue<>();
 
     public Admissions(LeaseClock clock, Supplier<NotLeaderException> refusal) {
-        this(clock, refusal, TokenRenewal.NONE);
+        this(clock, refusal, WorkOwner.NONE);
     }
 
     public Admissions(LeaseClock clock, Supplier<NotLeaderException> refusal, TokenRenewal renewal) {
-        this.renewal = renewal;
-        this.key = renewal instanceof WorkOwner owner ? owner.key() : new WorkContext.Key<>();
         this.clock = clock;
         this.refusal = refusal;
-        if (renewal instanceof WorkMonitor monitor) {
-            monitor.monitor(running);
-        }
+        this.owner = renewal instanceof WorkOwner given ? given : renewal::renew;
+        this.key = owner.attach(running);
     }
 
     private @Nullable Running bound() {
@@ -83,18 +80,18 @@ public final class Admissions {
         return new NotLeaderException("node " + pid + " does not lead now; " + who, known);
     }
 
-    /** From now on this lease is what answers. */
+    /** Sets the lease that all further checks use, or null if this node has none. */
     public void publish(@Nullable Lease published) {
         lease = published;
         clock.published(published);
     }
 
-    /** Lets nothing in any more while this ballot is led. */
+    /** Stops admitting work under this ballot. */
     public void stopFor(Ballot ballot) {
         endingBallot = ballot;
     }
 
-    /** Lets nothing in any more. */
+    /** Stops admitting work permanently. */
     public void close() {
         closed = true;
     }
@@ -107,7 +104,7 @@ public final class Admissions {
         return usable ? present : null;
     }
 
-    /** The lease as far as it holds, also while nothing is let in. */
+    /** Returns the lease unless it has expired, even if no work is admitted. */
     public @Nullable Lease heldLease() {
         Lease present = lease;
         return present != null && present.holdsAt(clock.now()) ? present : null;
@@ -148,15 +145,14 @@ public final class Admissions {
         work.admittedNanos = clock.nanos();
         work.fencingToken = present.fencingToken();
         work.ballot = present.ballot();
-        // A drain may have waited for it as long as that was not known.
+        // A drain of another ballot may have waited for this work while its ballot was unknown.
         completeDrained();
         return work;
     }
 
     /**
-     * The lease of the work that the calling thread is running, null if there is none: what runs may go on to other
-     * work while nothing new is let in. Not while a drain looks at what is running: it could miss both, the one that
-     * comes and the one that ends after it.
+     * Returns the lease of the calling thread's work, or null. Running work may admit nested work during a drain. The monitor excludes a
+     * drain's scan, which could otherwise miss both the nested work that begins and the outer work that then ends.
      */
     private synchronized @Nullable Lease leaseOfSurroundingWork() {
         Running surrounding = bound();
@@ -209,10 +205,7 @@ public final class Admissions {
         return work == null ? 0 : work.fencingToken;
     }
 
-    /**
-     * Completes once nothing of this leadership and of those before it is running. Call when nothing of them is let in
-     * any more.
-     */
+    /** Completes once no work of this ballot or an earlier one is running. Admission under those ballots must have stopped. */
     public CompletableFuture<Void> drained(Ballot last) {
         return drained(Ballot.NONE, last);
     }
@@ -225,7 +218,7 @@ public final class Admissions {
         return drain.done();
     }
 
-    /** Interrupts what still runs of this leadership and of those before it, and names it. */
+    /** Interrupts the work of this ballot and of earlier ones, and returns its descriptions. */
     public List<String> interruptRunning(Ballot last) {
         List<Running> late = running.stream().filter(work -> work.isOf(last)).toList();
         // First, so that work which fails because of the interrupt already knows that it was cancelled.
@@ -252,7 +245,7 @@ public final class Admissions {
         running.stream().filter(work -> threads.test(work.thread())).forEach(Running::close);
     }
 
-    /** What is running now, in words. */
+    /** Describes the running work, for messages and the endpoint. */
     public List<String> runningWork() {
         long now = clock.nanos();
         return running.stream()
@@ -277,7 +270,7 @@ public final class Admissions {
                 .toList();
     }
 
-    /** Whoever waits for the end of work. */
+    /** A wait for the end of all work that was admitted under a range of ballots. */
     private record Drain(Ballot first, Ballot last, CompletableFuture<Void> done) {
 
         boolean waitsFor(Running work) {
@@ -286,14 +279,20 @@ public final class Admissions {
         }
     }
 
-    private final class Running implements Admission, AdmittedWork {
+    private final class Running implements AdmittedWork {
 
         private final CompletableFuture<@Nullable Void> cancelled = new CompletableFuture<>();
         private volatile boolean over;
         private volatile long fencingToken;
+
+        /** None until the lease has been checked, during which every drain waits for this work. Written after the token. */
         private volatile Ballot ballot = Ballot.NONE;
+
         private volatile long admittedNanos;
+
+        /** The top-level work within which this work was admitted with the same token, or null if this work is top-level. */
         private volatile @Nullable Running outermost;
+
         private volatile @Nullable Object job;
         private volatile boolean abandonsNested;
         private volatile boolean continuous;
@@ -301,6 +300,10 @@ public final class Admissions {
         private volatile long longAfterNanos = LONG_WORK.toNanos();
         private volatile long excludedNanos;
         private volatile boolean threadInterrupted;
+        private volatile Supplier<Scope> furtherBinding = () -> () -> {};
+        private volatile Executor cancellations = Runnable::run;
+
+        // guarded by this
         private @Nullable Thread thread;
         private @Nullable Interrupter interrupter;
 
@@ -344,8 +347,8 @@ public final class Admissions {
             Running outer = outermost;
             if (outer != null) {
                 outer.dependOnToken();
-            } else if (renewal instanceof WorkMonitor monitor && needsExtendedLease(fencingToken, clock.nanos())) {
-                monitor.extendLease();
+            } else if (needsExtendedLease(fencingToken, clock.nanos())) {
+                owner.extendLease();
             }
         }
 
@@ -382,8 +385,18 @@ public final class Admissions {
         }
 
         @Override
-        public TokenRenewal renewal() {
-            return renewal;
+        public WorkOwner owner() {
+            return owner;
+        }
+
+        @Override
+        public void alsoBind(Supplier<Scope> binding) {
+            furtherBinding = binding;
+        }
+
+        @Override
+        public void cancelOn(Executor executor) {
+            cancellations = executor;
         }
 
         @Override
@@ -399,10 +412,10 @@ public final class Admissions {
 
         @Override
         public boolean isLeadershipIdle() {
-            return renewal instanceof WorkOwner owner ? owner.isIdle() : isIdle();
+            return isIdle() && !owner.hasLaterWork();
         }
 
-        /** Whether it was let in under this ballot or one before; also if it may yet be refused. */
+        /** Returns whether this work was admitted under the given ballot or an earlier one, or is still being admitted. */
         boolean isOf(Ballot last) {
             return !ballot.isAbove(last);
         }
@@ -418,7 +431,7 @@ public final class Admissions {
 
         @Override
         public void onInterrupt(Runnable cancellation) {
-            CompletableFuture<Void> unused = cancelled.thenRun(cancellation);
+            CompletableFuture<Void> unused = cancelled.thenRunAsync(cancellation, cancellations);
         }
 
         @Override
@@ -439,11 +452,13 @@ public final class Admissions {
                 WorkUnits.begin(scope, WorkUnits.Kind.CALL, () -> false);
             }
             occupy(Thread.currentThread(), used);
+            Scope further = furtherBinding.get();
             return () -> {
+                further.close();
                 occupy(null, null);
                 scope.close();
                 if (enclosing == null) {
-                    // Work that took no notice of it must not leave it to what the thread does next.
+                    // An interrupt that the work has ignored must not reach the thread's next task.
                     used.endAndClear();
                 }
                 if (nested) {

@@ -2,6 +2,7 @@ package io.omnipaxos.coordination;
 
 import io.omnipaxos.coordination.NamedLeadership.Grant;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.WorkOwner;
@@ -11,6 +12,7 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -21,9 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The leadership of an internal name. A node can have many, and most are idle. So the {@link LocalLeadership}, which takes a kilobyte,
  * exists only while the name has work or a handover. The state of the lease is read from the session. Thread-safe.
  */
-final class InternalLeadership implements Leadership, WorkOwner {
+final class InternalLeadership implements Leadership, LeadershipView, WorkOwner {
 
     private final NamedLeadership grantor;
+
+    /** Shared by all local leaderships of this name, because closed admissions and inherited contexts outlive each of them. */
     private final WorkContext.Key<AdmittedWork> key = new WorkContext.Key<>();
 
     /** The calls that are using the local leadership. Guarded by this object, whose lock is taken after the monitor. */
@@ -74,7 +78,17 @@ final class InternalLeadership implements Leadership, WorkOwner {
 
     @Override
     public boolean isLeader() {
-        return isBound() ? awake(LocalLeadership::isLeader) : admits(grantor.grant());
+        return isBound() ? awake(LocalLeadership::isLeader) : admitsWork();
+    }
+
+    @Override
+    public boolean admitsWork() {
+        return admits(grantor.grant());
+    }
+
+    @Override
+    public Admission admitWork() {
+        return awake(LocalLeadership::admitWork);
     }
 
     private static boolean admits(@Nullable Grant grant) {
@@ -137,23 +151,23 @@ final class InternalLeadership implements Leadership, WorkOwner {
 
     @Override
     public CompletableFuture<Boolean> renew(long token) {
-        return awake(local -> local.renewal().renew(token));
+        return awake(local -> local.renew(token));
     }
 
     @Override
     public Duration drainTimeout() {
-        return awake(local -> local.renewal().drainTimeout());
+        return awake(LocalLeadership::drainTimeout);
     }
 
     @Override
-    public WorkContext.Key<AdmittedWork> key() {
+    public WorkContext.Key<AdmittedWork> attach(Collection<? extends AdmittedWork> running) {
         return key;
     }
 
     @Override
-    public boolean isIdle() {
+    public boolean hasLaterWork() {
         LocalLeadership local = grantor.local();
-        return local == null || local.admissions().isIdle();
+        return local != null && !local.admissions().isIdle();
     }
 
     @Override

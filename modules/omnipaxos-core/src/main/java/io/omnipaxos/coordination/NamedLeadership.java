@@ -8,7 +8,7 @@ import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.tenure.Grantor;
 import io.omnipaxos.internal.tenure.LeadershipContext;
 import io.omnipaxos.internal.tenure.LocalLeadership;
-import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
@@ -420,9 +420,11 @@ final class NamedLeadership implements Grantor {
     }
 
     @Override
-    public Admission decorate(Admission work) {
+    public void admitted(AdmittedWork work) {
         // The work keeps the local leadership awake.
-        return new FencedAdmission(work, Objects.requireNonNull(local).admissions());
+        Admissions admissions = Objects.requireNonNull(local).admissions();
+        work.alsoBind(() -> names.fences.bind(new Fence(Fence.Kind.LEADERSHIP, name, work.fencingToken()), admissions));
+        work.cancelOn(names::runOutsideMonitor);
     }
 
     @Override
@@ -461,41 +463,5 @@ final class NamedLeadership implements Grantor {
     @Override
     public CompletableFuture<Long> nextLeader(long successor) {
         return Objects.requireNonNull(move).nextHolder();
-    }
-
-    private final class FencedAdmission implements Admission {
-
-        private final Admission work;
-        private final Admissions admissions;
-
-        FencedAdmission(Admission work, Admissions admissions) {
-            this.admissions = admissions;
-            this.work = work;
-        }
-
-        @Override
-        public long fencingToken() {
-            return work.fencingToken();
-        }
-
-        @Override
-        public Scope bind() {
-            Scope scope = work.bind();
-            Scope fence = names.fences.bind(new Fence(Fence.Kind.LEADERSHIP, name, work.fencingToken()), admissions);
-            return () -> {
-                fence.close();
-                scope.close();
-            };
-        }
-
-        @Override
-        public void onInterrupt(Runnable cancellation) {
-            work.onInterrupt(() -> names.runOutsideMonitor(cancellation));
-        }
-
-        @Override
-        public void close() {
-            work.close();
-        }
     }
 }

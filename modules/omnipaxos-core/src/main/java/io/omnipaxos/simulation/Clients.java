@@ -1,6 +1,6 @@
 package io.omnipaxos.simulation;
 
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.node.AppendException;
@@ -90,7 +90,7 @@ final class Clients {
         }
         Admission admission;
         try {
-            admission = QuietChecks.get(node.node().leadership()::admit);
+            admission = LeadershipView.of(node.node().leadership()).admitWork();
         } catch (NotLeaderException refused) {
             return;
         }

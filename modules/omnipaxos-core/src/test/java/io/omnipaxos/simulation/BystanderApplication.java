@@ -6,8 +6,8 @@ import io.omnipaxos.apply.Service;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.LocalLeadership;
-import io.omnipaxos.internal.tenure.QuietChecks;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
@@ -117,7 +117,7 @@ final class BystanderApplication implements SimulatedApplication {
         return new LeadershipListener() {
             @Override
             public void elected(Tenure tenure) {
-                if (QuietChecks.isLeader(node.leadership())) {
+                if (LeadershipView.of(node.leadership()).admitsWork()) {
                     task = LongRun.fenced(node.leadership());
                     task.work().markContinuous();
                 }
@@ -160,7 +160,7 @@ final class BystanderApplication implements SimulatedApplication {
     }
 
     boolean holdsName() {
-        return QuietChecks.isLeader(name);
+        return LeadershipView.of(name).admitsWork();
     }
 
     /** Returns how often the own name was revoked. */
@@ -209,7 +209,7 @@ final class BystanderApplication implements SimulatedApplication {
         long target = shared.failbackTarget();
         if (target != 0
                 && target != process.pid()
-                && QuietChecks.isLeader(local())
+                && LeadershipView.of(local()).admitsWork()
                 && grantor().isIdleFor(target)) {
             CompletableFuture<?> unused = grantor()
                     .failBack(target, () -> shared.write(node))
@@ -229,7 +229,7 @@ final class BystanderApplication implements SimulatedApplication {
 
     private void begin(Job job, Object timer) {
         Leadership leadership = job == Job.NAMED ? name : node.leadership();
-        if (!QuietChecks.isLeader(leadership)) {
+        if (!LeadershipView.of(leadership).admitsWork()) {
             schedule(job, timer);
             return;
         }

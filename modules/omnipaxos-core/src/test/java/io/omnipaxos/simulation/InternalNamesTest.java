@@ -153,7 +153,7 @@ class InternalNamesTest {
         simulation.run(timeouts(2));
 
         Admission later = leadership.admit();
-        CompletableFuture<Boolean> renewed = closed.renewal().renew(later.fencingToken());
+        CompletableFuture<Boolean> renewed = closed.owner().renew(later.fencingToken());
         simulation.run(timeouts(1));
 
         assertThat(closed.isLeadershipIdle()).isFalse();

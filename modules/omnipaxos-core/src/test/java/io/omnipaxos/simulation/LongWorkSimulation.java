@@ -3,7 +3,7 @@ package io.omnipaxos.simulation;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
 import io.omnipaxos.internal.runtime.NodeOptions;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.time.Duration;
@@ -65,7 +65,8 @@ public final class LongWorkSimulation {
 
     private void work(SimulatedProcess process, Leadership leadership) {
         Duration length = timeouts(random.nextDouble(random.nextBoolean() ? 0.5 : 8));
-        if (process.reachedTime().plus(length).compareTo(end) < 0 && QuietChecks.isLeader(leadership)) {
+        if (process.reachedTime().plus(length).compareTo(end) < 0
+                && LeadershipView.of(leadership).admitsWork()) {
             runs++;
             process.after(length, LongRun.fenced(leadership)::end);
         }

@@ -550,7 +550,7 @@ abstract class RunOutcomeContract {
     /** A single node can only hand over to itself. */
     private void handOver() {
         AdmittedWork work = WorkContext.current().values(AdmittedWork.class).get(0);
-        CompletableFuture<Boolean> unused = work.renewal().renew(leadership().fencingToken());
+        CompletableFuture<Boolean> unused = work.owner().renew(leadership().fencingToken());
     }
 
     private void stopAtHandover() {

@@ -172,7 +172,7 @@ class AbandonedRunTests {
         try (Admission admission = context.getBean(Leadership.class).admit()) {
             work = AdmittedWork.of(admission);
         }
-        work.renewal().renew(token);
+        work.owner().renew(token);
         return eventually().until(AbandonedRunTests::token, next -> next > token);
     }
 

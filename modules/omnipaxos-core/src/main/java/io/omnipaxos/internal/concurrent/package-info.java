@@ -3,7 +3,7 @@
  *
  * <p>Several nodes can run in one process. The only static state is the names of locked directories, which are system
  * properties, the set of threads that are closing an application, each thread's open transactions, and the
- * thread-local {@code WorkContext}, current callback and mark of {@code QuietChecks}.
+ * thread-local {@code WorkContext}, current callback and flag of {@code LeadershipAdapter}.
  *
  * <p>These threads have the prefix {@code omnipaxos-<pid>-}:
  *

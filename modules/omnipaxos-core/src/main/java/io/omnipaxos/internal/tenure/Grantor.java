@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.tenure;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Tenure;
 import java.util.concurrent.CompletableFuture;
@@ -25,10 +25,8 @@ public interface Grantor {
         return pid < 1 ? "A pid is positive, but got " + pid : null;
     }
 
-    /** Returns the admission that the application receives for admitted work. Thread-safe. */
-    default Admission decorate(Admission work) {
-        return work;
-    }
+    /** Called for each admission before it is handed out. Thread-safe. */
+    default void admitted(AdmittedWork work) {}
 
     /**
      * Requests a handover. The grantor responds, now or later, with {@link LocalLeadership#beginHandover} or
@@ -47,7 +45,7 @@ public interface Grantor {
     /** Running work has begun to need an extended lease. Thread-safe. */
     default void extendLease() {}
 
-    /** See {@code WorkMonitor.holdsBack}. Thread-safe. */
+    /** See {@code WorkOwner.holdsBack}. Thread-safe. */
     default boolean holdsBack(Object job) {
         return false;
     }

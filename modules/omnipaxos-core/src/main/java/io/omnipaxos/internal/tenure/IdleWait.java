@@ -60,7 +60,7 @@ public final class IdleWait {
     public IdleWait(LocalLeadership leadership, Duration callLimit, Supplier<BooleanSupplier> probes, long nowNanos) {
         this.leadership = leadership;
         this.probes = probes;
-        this.drainNanos = leadership.renewal().drainTimeout().toNanos();
+        this.drainNanos = leadership.drainTimeout().toNanos();
         this.callLimitNanos = Math.max(drainNanos, callLimit.toNanos());
         this.allHeldUntilNanos = nowNanos;
         this.polledNanos = nowNanos;

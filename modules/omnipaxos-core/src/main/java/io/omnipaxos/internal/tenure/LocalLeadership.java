@@ -12,8 +12,6 @@ import io.omnipaxos.internal.tenure.Listeners.Election;
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.CallbackProgress;
-import io.omnipaxos.internal.token.TokenRenewal;
-import io.omnipaxos.internal.token.WorkMonitor;
 import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
@@ -24,6 +22,7 @@ import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.NodeEvent;
 import java.time.Duration;
 import java.util.Collection;
@@ -43,10 +42,10 @@ import org.jspecify.annotations.Nullable;
  * stops admitting, waits for running work and for the revoked callbacks, each within its timeout, and only then lets the
  * {@link Grantor} release the lease.
  *
- * <p>The methods of {@link Leadership} are thread-safe. The grantor calls the others on the context's loop, unless a method says
+ * <p>The methods of its interfaces are thread-safe. The grantor calls the others on the context's loop, unless a method says
  * otherwise.
  */
-public final class LocalLeadership implements Leadership {
+public final class LocalLeadership implements Leadership, LeadershipView, WorkOwner {
 
     private static final Duration LAPSE_POLL = Duration.ofMillis(10);
 
@@ -75,6 +74,7 @@ public final class LocalLeadership implements Leadership {
     /** The latest handover that leader-only work has requested. */
     private volatile CompletableFuture<Boolean> requestOfWork = CompletableFuture.completedFuture(false);
 
+    /** Whether the listeners were told that the lease of the retained tenure has run out. False without such a tenure. */
     private boolean suspended;
 
     /** The state that belongs to one start of the node. */
@@ -116,7 +116,7 @@ public final class LocalLeadership implements Leadership {
         this.name = name;
         this.clock = clock;
         this.grantor = grantor;
-        this.admissions = new Admissions(clock, this::refusal, owner != null ? owner : renewal());
+        this.admissions = new Admissions(clock, this::refusal, owner != null ? owner : this);
         this.log = new LeadershipLog(name);
         this.listeners = new Listeners(log);
     }
@@ -134,11 +134,6 @@ public final class LocalLeadership implements Leadership {
     /** Returns the running work that ends by itself. Thread-safe. */
     public Stream<? extends AdmittedWork> awaitedWork() {
         return running.stream().filter(AdmittedWork::isAwaited);
-    }
-
-    /** Thread-safe. */
-    public TokenRenewal renewal() {
-        return new Renewal();
     }
 
     /** Adds a listener. If this node leads, the listener receives {@code elected} first. */
@@ -336,7 +331,7 @@ public final class LocalLeadership implements Leadership {
      */
     private void lapseSeen(@Nullable Election election) {
         Started current = started;
-        if (election != null && current != null && !QuietChecks.isQuiet() && !election.lapseSeen.getAndSet(true)) {
+        if (election != null && current != null && !election.lapseSeen.getAndSet(true)) {
             LeadershipContext context = current.context();
             try {
                 // The loop of a name is a monitor, for which the caller must not wait.
@@ -415,6 +410,9 @@ public final class LocalLeadership implements Leadership {
     @Override
     @SuppressWarnings("deprecation")
     public boolean isLeader() {
+        if (LeadershipAdapter.isCalling()) {
+            return admitsWork();
+        }
         noteUse();
         Election election = listeners.election();
         boolean leads = admitsWork();
@@ -425,14 +423,14 @@ public final class LocalLeadership implements Leadership {
         return leads;
     }
 
-    /** Work that asks for its leadership or its token stops when it loses them. */
+    /** Work that checks its leadership or reads its token would stop if it lost them, so it may extend the lease. */
     private void noteUse() {
-        if (name.isEmpty() && !QuietChecks.isQuiet()) {
+        if (name.isEmpty()) {
             AdmittedWork.currentDependsOnToken();
         }
     }
 
-    /** As {@link #isLeader}, for a report. The calling thread's work does not count as told to stop. */
+    @Override
     public boolean admitsWork() {
         return admissions.usableLease() != null;
     }
@@ -451,7 +449,9 @@ public final class LocalLeadership implements Leadership {
 
     @Override
     public long fencingToken() {
-        noteUse();
+        if (!LeadershipAdapter.isCalling()) {
+            noteUse();
+        }
         return admissions.boundToken();
     }
 
@@ -469,6 +469,9 @@ public final class LocalLeadership implements Leadership {
     @Override
     @SuppressWarnings("deprecation")
     public boolean holdsLease(long fencingToken) {
+        if (LeadershipAdapter.isCalling()) {
+            return leaseState(fencingToken) == LeaseState.HELD;
+        }
         noteUse();
         Election election = listeners.election();
         LeaseState state = leaseState(fencingToken);
@@ -493,11 +496,21 @@ public final class LocalLeadership implements Leadership {
     }
 
     @Override
+    public AdmittedWork admitWork() {
+        AdmittedWork work = (AdmittedWork) admissions.admit();
+        grantor.admitted(work);
+        return work;
+    }
+
+    @Override
     public Admission admit() {
+        if (LeadershipAdapter.isCalling()) {
+            return admitWork();
+        }
         noteUse();
         Election election = listeners.election();
         try {
-            return grantor.decorate(admissions.admit());
+            return admitWork();
         } catch (NotLeaderException refused) {
             // Work of an earlier tenure is refused even if the lease holds.
             if (election != null
@@ -522,7 +535,11 @@ public final class LocalLeadership implements Leadership {
         return pid == grantor.pid() ? CompletableFuture.completedFuture(false) : choose(pid);
     }
 
+    @SuppressWarnings("deprecation")
     private CompletableFuture<Boolean> choose(long wanted) {
+        if (!admitsWork()) {
+            admissions.noteDenial();
+        }
         CompletableFuture<Boolean> given = request(wanted, false, false, successor -> {
             // An earlier request may have caused this handover.
             grantor.expediteHandover();
@@ -564,7 +581,7 @@ public final class LocalLeadership implements Leadership {
             long successor, boolean evenIfNobodyFollows, boolean quiet, LongConsumer onBegin) {
         Started current = started;
         // A node that leads only for its locks after admission has stopped can still make an offer.
-        boolean leads = quiet ? leaseRemaining().isPresent() : QuietChecks.isLeader(this);
+        boolean leads = quiet ? leaseRemaining().isPresent() : admitsWork();
         return current == null || (!leads && !evenIfNobodyFollows)
                 ? CompletableFuture.completedFuture(false)
                 : current.requests().submit(successor, evenIfNobodyFollows, quiet, onBegin);
@@ -586,55 +603,51 @@ public final class LocalLeadership implements Leadership {
         return name.isEmpty() ? "Leadership of the cluster" : "Leadership '" + name + "'";
     }
 
-    private final class Renewal implements WorkMonitor {
+    @Override
+    public WorkContext.Key<AdmittedWork> attach(Collection<? extends AdmittedWork> work) {
+        running = work;
+        return new WorkContext.Key<>();
+    }
 
-        @Override
-        public void monitor(Collection<? extends AdmittedWork> work) {
-            running = work;
-        }
+    @Override
+    public void extendLease() {
+        grantor.extendLease();
+    }
 
-        @Override
-        public void extendLease() {
-            grantor.extendLease();
-        }
+    @Override
+    public Duration handoverTimeout() {
+        Started current = started;
+        return current == null ? Duration.ZERO : current.context().drainTimeout();
+    }
 
-        @Override
-        public Duration handoverTimeout() {
-            Started current = started;
-            return current == null ? Duration.ZERO : current.context().drainTimeout();
-        }
+    @Override
+    public boolean holdsBack(Object job) {
+        return grantor.holdsBack(job);
+    }
 
-        @Override
-        public boolean holdsBack(Object job) {
-            return grantor.holdsBack(job);
-        }
+    @Override
+    public CallbackProgress callbackProgress(long token) {
+        Lease lease = admissions.usableLease();
+        boolean due = lease != null && lease.fencingToken() == token && !listeners.hasQueuedElection(token);
+        CallbackQueue callbacks = lastCallbacks;
+        CallbackProgress progress = callbacks == null ? CallbackProgress.IDLE : callbacks.progress();
+        return due && progress == CallbackProgress.IDLE ? CallbackProgress.RUNNING : progress;
+    }
 
-        @Override
-        public CallbackProgress callbackProgress(long token) {
-            Lease lease = admissions.usableLease();
-            boolean due = lease != null && lease.fencingToken() == token && !listeners.hasQueuedElection(token);
-            CallbackQueue callbacks = lastCallbacks;
-            CallbackProgress progress = callbacks == null ? CallbackProgress.IDLE : callbacks.progress();
-            return due && progress == CallbackProgress.IDLE ? CallbackProgress.RUNNING : progress;
-        }
+    @Override
+    public CompletableFuture<Boolean> renew(long token) {
+        return hasEnded(token)
+                ? CompletableFuture.completedFuture(true)
+                : request(grantor.pid(), false, true).thenApply(handedOver -> hasEnded(token));
+    }
 
-        @Override
-        public CompletableFuture<Boolean> renew(long token) {
-            return hasEnded(token)
-                    ? CompletableFuture.completedFuture(true)
-                    : request(grantor.pid(), false, true).thenApply(handedOver -> hasEnded(token));
-        }
+    private boolean hasEnded(long token) {
+        return leaseState(token) == LeaseState.ENDED;
+    }
 
-        private boolean hasEnded(long token) {
-            return leaseState(token) == LeaseState.ENDED;
-        }
-
-        @Override
-        public Duration drainTimeout() {
-            Started current = started;
-            return current == null
-                    ? Duration.ZERO
-                    : current.context().settings().drainTimeout();
-        }
+    @Override
+    public Duration drainTimeout() {
+        Started current = started;
+        return current == null ? Duration.ZERO : current.context().settings().drainTimeout();
     }
 }

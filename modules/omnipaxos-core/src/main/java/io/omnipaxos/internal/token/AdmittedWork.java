@@ -3,10 +3,12 @@ package io.omnipaxos.internal.token;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An admission as its leadership knows it, without the decorators that the application sees. Thread-safe. */
-public interface AdmittedWork {
+/** An admission as the library knows it. Thread-safe. */
+public interface AdmittedWork extends Admission {
 
     /** The age from which a run of a job with frequent or short runs counts as long. */
     Duration SHORT_RUN = Duration.ofMillis(200);
@@ -18,6 +20,10 @@ public interface AdmittedWork {
      */
     @SuppressWarnings("try")
     static @Nullable AdmittedWork of(Admission admission) {
+        if (admission instanceof AdmittedWork own) {
+            return own;
+        }
+        // A decorator of the application reveals the work only by binding it.
         try (Admission.Scope alone = WorkContext.empty().bind();
                 Admission.Scope bound = admission.bind()) {
             return WorkContext.current().values(AdmittedWork.class).stream()
@@ -54,7 +60,7 @@ public interface AdmittedWork {
     /** Returns the time since its admission. */
     long ageNanos(long nowNanos);
 
-    /** Declares that this work is a run of a job, which asks {@link WorkMonitor#holdsBack} before each run. */
+    /** Declares that this work is a run of a job, which asks {@link WorkOwner#holdsBack} before each run. */
     void setJob(Object job);
 
     /** Returns the job of the outermost work, or null if that is not a run. */
@@ -64,8 +70,13 @@ public interface AdmittedWork {
     /** Returns whether this work is running and ends by itself: it is neither abandoned nor continuous. */
     boolean isAwaited();
 
-    /** Returns the renewal of this work's leadership. */
-    TokenRenewal renewal();
+    WorkOwner owner();
+
+    /** Makes {@link #bind} open one further scope. Called at most once, before the admission is handed out. */
+    void alsoBind(Supplier<Scope> binding);
+
+    /** Sets the executor of the {@linkplain #onInterrupt cancellations}. Called before the admission is handed out. */
+    void cancelOn(Executor executor);
 
     /** Declares that this work ends only when a handover begins, so that it does not keep the leadership from being idle. */
     void markContinuous();

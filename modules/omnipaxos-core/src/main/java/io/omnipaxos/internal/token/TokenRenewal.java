@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.token;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,18 +10,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface TokenRenewal {
 
-    /** For a leadership that has no handovers. */
-    TokenRenewal NONE = token -> CompletableFuture.completedFuture(false);
-
     /**
      * Drains the work of a token, and continues with a higher one. Does nothing if the token has already ended.
      *
      * @return completes with true when the token has ended, or with false if no handover is possible now
      */
     CompletableFuture<Boolean> renew(long token);
-
-    /** Returns how long a handover waits for running work. */
-    default Duration drainTimeout() {
-        return Duration.ZERO;
-    }
 }

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.tenure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
@@ -9,12 +10,15 @@ import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.SerialExecutor;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.token.StopListener;
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
 import java.time.Duration;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lease runs out and is renewed before its grantor reports anything. */
 class BriefLapseTest {
@@ -84,15 +89,52 @@ class BriefLapseTest {
     }
 
     @ParameterizedTest
-    @MethodSource("checks")
-    void theLibrarysOwnChecksHaveNoEffect(Predicate<Leadership> check) {
-        assertThat(QuietChecks.get(() -> check.test(leadership))).isFalse();
+    @ValueSource(strings = {"direct", "forwarded", "decorated"})
+    void theLibrarysOwnChecksHaveNoEffect(String path) {
+        LeadershipView view = view(path);
+        assertThat(view.admitsWork()).isFalse();
+        assertThat(view.admitsWork(7)).isFalse();
+        assertThat(view.leaseState(7)).isEqualTo(LeaseState.SUSPENDED);
+        assertThatThrownBy(view::admitWork).isInstanceOf(NotLeaderException.class);
         assertThat(leadership.leader()).isEmpty();
         assertThat(leadership.leaseState(7)).isEqualTo(LeaseState.SUSPENDED);
 
         renew();
 
         assertThat(calls).containsExactly("elected 7");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"direct", "forwarded", "decorated"})
+    @SuppressWarnings("try")
+    void onlyTheApplicationsCheckTellsItsWorkToStop(String path) {
+        renew();
+        leadership.run(token -> {
+            try (Admission.Scope scope = new WorkContext.Key<StopListener>().bind(() -> calls.add("stop"))) {
+                leadership.admissions().stopFor(TENURE.ballot());
+
+                assertThat(view(path).isDraining()).isTrue();
+                assertThat(calls).doesNotContain("stop");
+
+                assertThat(leadership.isLeader()).isFalse();
+                assertThat(calls).contains("stop");
+            }
+        });
+    }
+
+    /** The decorator calls {@code holdsLease} for the lease's state, as the interface's default method does. */
+    private LeadershipView view(String path) {
+        return switch (path) {
+            case "direct" -> LeadershipView.of(leadership);
+            case "forwarded" -> LeadershipView.of(new ForwardingLeadership(() -> leadership) {});
+            default ->
+                new LeadershipAdapter(new ForwardingLeadership(() -> leadership) {
+                    @Override
+                    public LeaseState leaseState(long token) {
+                        return holdsLease(token) ? LeaseState.HELD : super.leaseState(token);
+                    }
+                });
+        };
     }
 
     @Test

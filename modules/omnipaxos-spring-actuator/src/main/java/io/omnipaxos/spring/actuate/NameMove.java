@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.actuate;
 
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -53,7 +53,10 @@ record NameMove(long pid, Leaderships leaderships, AdvertisedUrls urls, String n
     }
 
     private Leadership requireHeld() throws ActionRefusedException {
-        Leadership held = leaderships.find(name).filter(QuietChecks::isLeader).orElse(null);
+        Leadership held = leaderships
+                .find(name)
+                .filter(named -> LeadershipView.of(named).admitsWork())
+                .orElse(null);
         if (held != null) {
             return held;
         }

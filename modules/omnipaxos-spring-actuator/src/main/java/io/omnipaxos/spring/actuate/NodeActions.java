@@ -4,7 +4,7 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.once.RunOnceRecords;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -259,7 +259,7 @@ final class NodeActions {
         try {
             return requireLeader();
         } catch (ActionRefusedException refused) {
-            if (QuietChecks.isHandingOver(leadership)) {
+            if (LeadershipView.of(leadership).isDraining()) {
                 CompletableFuture<Boolean> unused = leadership.resign();
             }
             throw refused;
@@ -268,7 +268,7 @@ final class NodeActions {
 
     private NodeStatus requireLeader() throws ActionRefusedException {
         NodeStatus node = requireStarted();
-        if (QuietChecks.isLeader(leadership)) {
+        if (LeadershipView.of(leadership).admitsWork()) {
             return node;
         }
         Leader leader = leadership.leader().orElse(null);

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.SessionStatus;
 import io.omnipaxos.internal.overview.StuckLocks;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.spring.NamedLeaderChangedEvent;
 import io.omnipaxos.spring.node.NodeStart;
@@ -96,7 +96,9 @@ public final class CoordinationMeters implements SmartLifecycle {
                 .find(name)
                 .filter(leadership -> names.add(name))
                 .ifPresent(leadership -> meters.add(Gauge.builder(
-                                "omnipaxos.name.leader", leadership, source -> QuietChecks.isLeader(source) ? 1 : 0)
+                                "omnipaxos.name.leader",
+                                leadership,
+                                source -> LeadershipView.of(source).admitsWork() ? 1 : 0)
                         .description("1 while this node holds the name and admits work")
                         .tag("name", name)
                         .register(registry)));

@@ -5,7 +5,7 @@ import io.omnipaxos.internal.preparation.LibraryCallbacks;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.CallbackStep;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.Term;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
@@ -261,7 +261,8 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
                     .join();
         }
         // The node's timeouts end a handover.
-        while (members.stream().anyMatch(MemberControl::isStoppingLate) && QuietChecks.isHandingOver(leadership())) {
+        while (members.stream().anyMatch(MemberControl::isStoppingLate)
+                && LeadershipView.of(leadership()).isDraining()) {
             LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
         }
     }
@@ -270,8 +271,7 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
     private boolean stillLeads(long token) {
         return resumable != null
                 && contextRunning.getAsBoolean()
-                && QuietChecks.isLeader(leadership())
-                && QuietChecks.get(() -> leadership().holdsLease(token));
+                && LeadershipView.of(leadership()).admitsWork(token);
     }
 
     private boolean waitsForEarlierPhase(MemberControl member) {

@@ -1,9 +1,8 @@
 package io.omnipaxos.spring.lifecycle;
 
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.token.StopListener;
 import io.omnipaxos.leadership.Admission;
-import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
@@ -55,7 +54,7 @@ final class MessageGate {
 
     @SuppressWarnings("try")
     <E extends Throwable> @Nullable Object deliver(Delivery<E> delivery) throws E {
-        Leadership leadership = group.leadership();
+        LeadershipView leadership = LeadershipView.of(group.leadership());
         Admission admission = admit(leadership);
         long token = admission.fencingToken();
         // The lease can resume after a call of the listener was refused.
@@ -82,10 +81,10 @@ final class MessageGate {
         throw returned.get();
     }
 
-    private Admission admit(Leadership leadership) {
+    private Admission admit(LeadershipView leadership) {
         while (true) {
             try {
-                return QuietChecks.get(leadership::admit);
+                return leadership.admitWork();
             } catch (NotLeaderException refused) {
                 if (!awaitLeadership(leadership)) {
                     throw returned.get();
@@ -95,11 +94,11 @@ final class MessageGate {
     }
 
     /** Returns true once this node leads again, or false once the container stops. */
-    private boolean awaitLeadership(Leadership leadership) {
+    private boolean awaitLeadership(LeadershipView leadership) {
         group.stopIfFollower();
         while (fetching.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(POLL_NANOS);
-            if (QuietChecks.isLeader(leadership)) {
+            if (leadership.admitsWork()) {
                 return true;
             }
         }

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jobs;
 
 import io.omnipaxos.internal.jobs.runtime.JobScope;
 import io.omnipaxos.internal.preparation.Preparations;
-import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.function.BiPredicate;
@@ -18,7 +18,7 @@ final class MethodScope implements JobScope {
     private final JobService records;
     private volatile Runnable nameRequest = () -> {};
 
-    private volatile BiPredicate<TokenRenewal, Long> preparing = (leadership, token) -> false;
+    private volatile BiPredicate<WorkOwner, Long> preparing = (leadership, token) -> false;
 
     MethodScope(String leadershipName, JobService records) {
         this.leadershipName = leadershipName;
@@ -34,7 +34,7 @@ final class MethodScope implements JobScope {
     }
 
     @Override
-    public boolean isPreparing(TokenRenewal leadership, long token) {
+    public boolean isPreparing(WorkOwner leadership, long token) {
         return preparing.test(leadership, token);
     }
 

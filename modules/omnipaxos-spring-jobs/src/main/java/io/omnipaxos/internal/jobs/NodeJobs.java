@@ -17,7 +17,7 @@ import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.preparation.Preparations;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.service.job.JobCommand;
@@ -339,7 +339,7 @@ public final class NodeJobs implements AutoCloseable {
     }
 
     private void removeExpiredRecords() {
-        if (!QuietChecks.isLeader(leaderships.cluster().get())) {
+        if (!LeadershipView.of(leaderships.cluster().get()).admitsWork()) {
             return;
         }
         environment.records().records().keySet().forEach(name -> {

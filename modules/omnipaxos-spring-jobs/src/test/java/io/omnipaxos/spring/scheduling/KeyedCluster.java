@@ -14,7 +14,7 @@ import io.omnipaxos.internal.jobs.runtime.JobWork;
 import io.omnipaxos.internal.jobs.runtime.Launcher;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -366,7 +366,7 @@ final class KeyedCluster {
     }
 
     /** A name as one node has declared it. */
-    final class Name implements TokenRenewal {
+    final class Name implements WorkOwner {
 
         private final Node node;
         private final Admissions admissions;

@@ -22,7 +22,7 @@ import io.omnipaxos.internal.jobs.runtime.SpringTimes;
 import io.omnipaxos.internal.jobs.runtime.TimerBinding;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.timers.DaylightSaving;
-import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
@@ -450,7 +450,7 @@ final class SimulatedNode implements Leadership {
         throw new UnsupportedOperationException();
     }
 
-    private final class Renewal implements TokenRenewal {
+    private final class Renewal implements WorkOwner {
 
         @Override
         public CompletableFuture<Boolean> renew(long token) {

@@ -4,7 +4,7 @@ import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One leadership as one node of a {@link JobWorld} has it, with real admissions. */
-final class WorldLease implements Leadership, TokenRenewal {
+final class WorldLease implements Leadership, WorkOwner {
 
     private static final ClockReading NOW = new ClockReading(0, 0);
 

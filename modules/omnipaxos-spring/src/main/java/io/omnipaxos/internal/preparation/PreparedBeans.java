@@ -4,8 +4,7 @@ import io.omnipaxos.internal.reflection.Proxies;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.Term;
 import io.omnipaxos.internal.token.CallbackProgress;
-import io.omnipaxos.internal.token.TokenRenewal;
-import io.omnipaxos.internal.token.WorkMonitor;
+import io.omnipaxos.internal.token.WorkOwner;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,13 +84,13 @@ public final class PreparedBeans {
          *
          * @param leads false in a handover, after which no further elected callback is due
          */
-        public CallbackProgress progress(TokenRenewal leadership, long token, boolean leads) {
-            if (!(leadership instanceof WorkMonitor monitor)) {
+        public CallbackProgress progress(WorkOwner leadership, long token, boolean leads) {
+            if (leadership.equals(WorkOwner.NONE)) {
                 return CallbackProgress.IDLE;
             }
             // First, because they leave this state by entering the queue.
             boolean onTheirWay = leads && callbacksAreOnTheirWay.getAsBoolean();
-            CallbackProgress queued = monitor.callbackProgress(token);
+            CallbackProgress queued = leadership.callbackProgress(token);
             return onTheirWay && queued == CallbackProgress.IDLE ? CallbackProgress.RUNNING : queued;
         }
     }
@@ -138,7 +137,7 @@ public final class PreparedBeans {
     }
 
     /** Returns whether a job of a bean must not start a run. */
-    public boolean isPreparing(Object bean, TokenRenewal leadership, long token) {
+    public boolean isPreparing(Object bean, WorkOwner leadership, long token) {
         Bean awaited = findUnprepared(bean, token, false);
         CallbackProgress progress = awaited == null ? CallbackProgress.IDLE : awaited.progress(leadership, token, true);
         return progress == CallbackProgress.RUNNING || progress == CallbackProgress.SLOW;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.preparation;
 
 import io.omnipaxos.internal.async.AsyncUnits;
 import io.omnipaxos.internal.concurrent.WorkUnits;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.OnLeaderRevoked;
@@ -41,7 +41,7 @@ public final class UndeclaredResources {
                 || (task != null && task.hasUnitEnded())) {
             return;
         }
-        boolean handover = QuietChecks.isHandingOver(leadership);
+        boolean handover = LeadershipView.of(leadership).isDraining();
         List<String> suspects = resources.entrySet().stream()
                 .filter(resource -> handover || !resource.getValue().test(token))
                 .map(Map.Entry::getKey)

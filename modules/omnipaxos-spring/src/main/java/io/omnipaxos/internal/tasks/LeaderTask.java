@@ -5,12 +5,11 @@ import io.omnipaxos.internal.concurrent.ThreadStack;
 import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.tasks.TaskStatus.State;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.Term;
 import io.omnipaxos.internal.text.Escapes;
 import io.omnipaxos.internal.token.AdmittedWork;
-import io.omnipaxos.internal.token.TokenRenewal;
-import io.omnipaxos.internal.token.WorkMonitor;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -77,7 +76,7 @@ public final class LeaderTask {
         private final WorkUnits units = new WorkUnits(call, System::nanoTime);
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
         private final CompletableFuture<Void> endedOrStuck = new CompletableFuture<>();
-        private volatile TokenRenewal drain = TokenRenewal.NONE;
+        private volatile WorkOwner owner = WorkOwner.NONE;
         private volatile Runnable closeAdmission = () -> {};
         private boolean stopped;
         private int lateTicks;
@@ -171,12 +170,12 @@ public final class LeaderTask {
     private void run(Attempt current) {
         Leadership leadership = current.of.leadership();
         Throwable failure = null;
-        try (Admission admission = QuietChecks.get(leadership::admit)) {
+        try (Admission admission = LeadershipView.of(leadership).admitWork()) {
             current.closeAdmission = admission::close;
             AdmittedWork work = AdmittedWork.of(admission);
             if (work != null) {
                 work.markContinuous();
-                current.drain = work.renewal();
+                current.owner = work.owner();
             }
             if (admission.fencingToken() == current.of.token() && begin(current)) {
                 LOGGER.info("Leader task {} starts with fencing token {}", id, admission.fencingToken());
@@ -194,7 +193,7 @@ public final class LeaderTask {
         unused = Thread.interrupted();
         boolean refused = !current.begun.isDone() && (failure == null || failure instanceof NotLeaderException);
         // After a pause, the method can notice the loss of the lease before the node reports it.
-        finish(current, failure, !refused && QuietChecks.isLeader(leadership));
+        finish(current, failure, !refused && LeadershipView.of(leadership).admitsWork());
     }
 
     private synchronized boolean begin(Attempt current) {
@@ -297,7 +296,7 @@ public final class LeaderTask {
                 stopped.closeAdmission.run();
                 stopped.endedOrStuck.complete(null);
             } else {
-                check(stopped, QuietChecks.isHandingOver(stopped.of.leadership()));
+                check(stopped, LeadershipView.of(stopped.of.leadership()).isDraining());
             }
         });
     }
@@ -307,8 +306,7 @@ public final class LeaderTask {
             return;
         }
         watch(stopped, StoppableCall.TICK);
-        boolean cutShort = stopped.units.tick(
-                awaited && stopped.drain instanceof WorkMonitor monitor ? monitor.handoverTimeout() : Duration.ZERO);
+        boolean cutShort = stopped.units.tick(awaited ? stopped.owner.handoverTimeout() : Duration.ZERO);
         if (awaited) {
             if (cutShort) {
                 LOGGER.warn(

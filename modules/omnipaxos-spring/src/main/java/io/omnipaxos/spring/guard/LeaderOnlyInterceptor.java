@@ -10,7 +10,7 @@ import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
 import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.preparation.PreparedBeans;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.internal.token.AdmittedWork;
@@ -153,7 +153,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                         invocation.getThis(),
                         entryPoint,
                         leaderships.get(call.name()),
-                        work.renewal(),
+                        work.owner(),
                         token));
     }
 
@@ -193,7 +193,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             return refuse(
                     call,
                     refused,
-                    QuietChecks.isLeader(current) && current.findFencingToken().isPresent());
+                    LeadershipView.of(current).admitsWork()
+                            && current.findFencingToken().isPresent());
         }
         boolean stale = isWorkOfEarlierLeadership(current, admission);
         PreparationWait wait =
@@ -273,12 +274,12 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
         try {
             // A timer or a listener is called again after a refusal, but another caller's loop may end on it.
-            return call.method().begunByNode() ? QuietChecks.get(current::admit) : current.admit();
+            return call.method().begunByNode() ? LeadershipView.of(current).admitWork() : current.admit();
         } catch (NotLeaderException refused) {
             if (leaderships.cluster().get() instanceof BeanLeadership ofNode
                     && call.method().begunByNode()
                     && awaitFirstLeader(call, () -> ofNode.awaitFirstHolder(call.name(), current))
-                    && QuietChecks.isLeader(current)) {
+                    && LeadershipView.of(current).admitsWork()) {
                 return current.admit();
             }
             throw refused;

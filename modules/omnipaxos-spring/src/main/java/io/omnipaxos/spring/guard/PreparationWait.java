@@ -6,10 +6,10 @@ import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.concurrent.RequestThreads;
 import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.preparation.PreparedBeans;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.CallbackProgress;
-import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
@@ -65,7 +65,7 @@ final class PreparationWait {
             @Nullable Object bean,
             boolean entryPoint,
             Leadership leadership,
-            TokenRenewal callbacks,
+            WorkOwner callbacks,
             long token) {}
 
     /** Must be created on the caller's thread. */
@@ -126,7 +126,7 @@ final class PreparationWait {
      */
     private @Nullable Admission extendLease() {
         try {
-            Admission admission = QuietChecks.get(call.leadership()::admit);
+            Admission admission = LeadershipView.of(call.leadership()).admitWork();
             Optional.ofNullable(AdmittedWork.of(admission)).ifPresent(AdmittedWork::dependOnToken);
             return admission;
         } catch (NotLeaderException ending) {
@@ -168,8 +168,10 @@ final class PreparationWait {
         if (awaited == null) {
             return true;
         }
-        CallbackProgress progress =
-                awaited.progress(call.callbacks(), call.token(), QuietChecks.isLeader(call.leadership()));
+        CallbackProgress progress = awaited.progress(
+                call.callbacks(),
+                call.token(),
+                LeadershipView.of(call.leadership()).admitsWork());
         LeaseState lease = lease();
         if (lease == LeaseState.SUSPENDED
                 && canWait

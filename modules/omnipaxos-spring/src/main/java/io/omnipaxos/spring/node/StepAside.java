@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.node;
 
 import io.omnipaxos.internal.node.AdditionalCheck;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.text.Escapes;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.node.StepAsidePolicy.Check;
@@ -156,7 +156,7 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
         }
 
         private Leader leader() {
-            if (QuietChecks.isLeader(node.leadership())) {
+            if (LeadershipView.of(node.leadership()).admitsWork()) {
                 return Leader.THIS_NODE;
             }
             // During its own drain the node knows no leader, but must not stand as a last resort.

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.routing;
 
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -25,7 +25,11 @@ public final class LeaderAddress {
      * @param ownPid the pid of this node
      */
     public LeaderAddress(long ownPid, Leadership leadership, AdvertisedUrls urls) {
-        this(ownPid, () -> leadership.leader(), () -> QuietChecks.isLeader(leadership), urls);
+        this(
+                ownPid,
+                () -> leadership.leader(),
+                () -> LeadershipView.of(leadership).admitsWork(),
+                urls);
     }
 
     private LeaderAddress(long ownPid, Supplier<Optional<Leader>> known, BooleanSupplier here, AdvertisedUrls urls) {
@@ -45,7 +49,10 @@ public final class LeaderAddress {
         return new LeaderAddress(
                 ownPid,
                 () -> leaderships.leader(name),
-                () -> leaderships.find(name).filter(QuietChecks::isLeader).isPresent(),
+                () -> leaderships
+                        .find(name)
+                        .filter(named -> LeadershipView.of(named).admitsWork())
+                        .isPresent(),
                 urls);
     }
 

@@ -2,7 +2,7 @@ package io.omnipaxos.spring.scope;
 
 import io.omnipaxos.internal.guard.Suspensions;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -277,12 +277,11 @@ public final class TenureScope implements Scope, DisposableBean {
         return entry.beans;
     }
 
-    /** Asks outside the caller's work, which would otherwise count as told to stop. */
+    /** Checks outside the caller's work, which may belong to another name or to an earlier start of the node. */
     @SuppressWarnings("try")
     private boolean isPresent(long token) {
         try (Admission.Scope detached = WorkContext.empty().bind()) {
-            Leadership current = leadership.get();
-            return QuietChecks.get(() -> current.isLeader() && current.holdsLease(token));
+            return LeadershipView.of(leadership.get()).admitsWork(token);
         } catch (BeansException ending) {
             return false;
         }

@@ -10,7 +10,7 @@ import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.preparation.PreparedBeans;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.internal.token.CallbackProgress;
-import io.omnipaxos.internal.token.WorkMonitor;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
@@ -77,7 +77,7 @@ class PreparationWaitTests {
     }
 
     private PreparationWait runner() {
-        WorkMonitor callbacks = mock();
+        WorkOwner callbacks = mock();
         when(callbacks.callbackProgress(TOKEN)).thenReturn(CallbackProgress.SLOW);
         beans.add(new PreparedBeans.Bean(this, "load()", false, () -> false));
         return new PreparationWait(

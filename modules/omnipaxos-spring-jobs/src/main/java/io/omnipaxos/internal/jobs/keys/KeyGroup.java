@@ -15,6 +15,7 @@ import io.omnipaxos.internal.jobs.runtime.JobTicker;
 import io.omnipaxos.internal.jobs.runtime.TimerBinding;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
@@ -170,7 +171,7 @@ public final class KeyGroup {
 
     public boolean isHeldHere(String key) {
         Member member = members.get(key);
-        return member != null && member.leadership.isLeader();
+        return member != null && LeadershipView.of(member.leadership).admitsWork();
     }
 
     /** Includes the keys that were removed. */
@@ -233,7 +234,7 @@ public final class KeyGroup {
         void replace(TimerSpec listed) {
             cancel();
             follow(listed);
-            if (!leadership.isLeader()) {
+            if (!LeadershipView.of(leadership).admitsWork()) {
                 job.submit(new Input.Tick());
             }
         }

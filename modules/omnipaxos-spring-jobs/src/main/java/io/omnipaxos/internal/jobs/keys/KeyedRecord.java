@@ -6,6 +6,7 @@ import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -78,7 +79,7 @@ public final class KeyedRecord {
     }
 
     synchronized boolean isHolder() {
-        return leadership != null && leadership.isLeader();
+        return leadership != null && LeadershipView.of(leadership).admitsWork();
     }
 
     /** Asks all nodes to list the keys. */
@@ -130,7 +131,7 @@ public final class KeyedRecord {
 
     /** Returns 0 unless this node holds the job's name. */
     private long token() {
-        if (leadership == null || !leadership.isLeader()) {
+        if (leadership == null || !LeadershipView.of(leadership).admitsWork()) {
             return 0;
         }
         try (Admission admission = leadership.admit()) {

@@ -6,6 +6,7 @@ import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.ListedKey;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import java.util.List;
@@ -66,7 +67,8 @@ final class DirectKeys {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(GRANT_SECONDS);
         try (Leaderships.Registration watch = names.watch(changed -> changes.release())) {
             Leadership leadership = names.declare(name);
-            while (!leadership.isLeader() && changes.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            while (!LeadershipView.of(leadership).admitsWork()
+                    && changes.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 // An older list of the node may have ended the candidacy.
                 leadership = names.declare(name);
             }

@@ -9,7 +9,7 @@ import io.omnipaxos.internal.jobs.engine.JobPolicy;
 import io.omnipaxos.internal.jobs.engine.RunRef;
 import io.omnipaxos.internal.jobs.engine.RunStatus;
 import io.omnipaxos.internal.jobs.engine.View;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.WorkContext;
@@ -292,7 +292,7 @@ public final class Job {
 
     /** Returns whether this node was the last known holder, whose lease can return without an announcement. Called by the ticker only. */
     boolean observeHolder() {
-        heldLast = QuietChecks.isLeader(leadership)
+        heldLast = LeadershipView.of(leadership).admitsWork()
                 || (heldLast && leadership.leader().isEmpty());
         return heldLast;
     }

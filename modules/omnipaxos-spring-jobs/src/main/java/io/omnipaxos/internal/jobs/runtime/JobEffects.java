@@ -4,7 +4,7 @@ import io.omnipaxos.internal.jobs.engine.Effect;
 import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.internal.jobs.engine.Notice;
 import io.omnipaxos.internal.jobs.engine.RunRef;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -156,14 +156,14 @@ final class JobEffects {
         AdmittedWork known = work();
         return known == null || renewal.elsewhere()
                 ? job.leadership().resign()
-                : known.renewal().renew(renewal.token());
+                : known.owner().renew(renewal.token());
     }
 
     /** Returns null unless this node leads. */
     @Nullable
     Admission admit() {
         try {
-            Admission admission = QuietChecks.get(job.leadership()::admit);
+            Admission admission = LeadershipView.of(job.leadership()).admitWork();
             work = AdmittedWork.of(admission);
             return admission;
         } catch (NotLeaderException lost) {

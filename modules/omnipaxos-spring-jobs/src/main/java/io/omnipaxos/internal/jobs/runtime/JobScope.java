@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.View;
-import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.internal.token.WorkOwner;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord.Claim;
@@ -25,7 +25,7 @@ public interface JobScope {
     default void preferName() {}
 
     /** Returns whether the elected callbacks of the job's bean have yet to return. */
-    default boolean isPreparing(TokenRenewal leadership, long token) {
+    default boolean isPreparing(WorkOwner leadership, long token) {
         return false;
     }
 

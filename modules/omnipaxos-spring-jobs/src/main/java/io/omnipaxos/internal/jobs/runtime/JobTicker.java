@@ -5,7 +5,7 @@ import io.omnipaxos.internal.jobs.engine.RunState;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -89,7 +89,7 @@ public final class JobTicker {
         }
 
         void poll() {
-            boolean leads = QuietChecks.isLeader(leadership);
+            boolean leads = LeadershipView.of(leadership).admitsWork();
             Leader leader = leadership.leader().orElse(null);
             long token = environment.records().leaderToken();
             if (leads != led || token != lastToken || !Objects.equals(leader, lastLeader)) {

@@ -3,9 +3,8 @@ package io.omnipaxos.internal.jobs.runtime;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.internal.directory.NodeInfo;
 import io.omnipaxos.internal.jobs.engine.View;
-import io.omnipaxos.internal.tenure.QuietChecks;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.token.AdmittedWork;
-import io.omnipaxos.internal.token.WorkMonitor;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaseState;
@@ -78,7 +77,7 @@ final class JobView implements View {
 
     @Override
     public boolean isLeader() {
-        return QuietChecks.isLeader(job.leadership());
+        return LeadershipView.of(job.leadership()).admitsWork();
     }
 
     @Override
@@ -100,9 +99,7 @@ final class JobView implements View {
     @Override
     public boolean isHeldBack(long token) {
         AdmittedWork work = effects.latestWork();
-        return work != null
-                && work.renewal() instanceof WorkMonitor monitor
-                && (monitor.holdsBack(job) || job.scope().isPreparing(monitor, token));
+        return work != null && (work.owner().holdsBack(job) || job.scope().isPreparing(work.owner(), token));
     }
 
     @Override
@@ -113,7 +110,7 @@ final class JobView implements View {
     @Override
     public Duration drainTimeout() {
         AdmittedWork work = effects.work();
-        return work == null ? Duration.ZERO : work.renewal().drainTimeout();
+        return work == null ? Duration.ZERO : work.owner().drainTimeout();
     }
 
     @Override
