@@ -2,6 +2,7 @@ package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.internal.preparation.LibraryCallbacks;
+import io.omnipaxos.internal.tasks.Supervisor;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.CallbackStep;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
@@ -41,7 +42,7 @@ import org.springframework.core.annotation.Order;
  * that keeps failing. A component that fails to start does not fail the application. A container that other code starts
  * on a follower stops again at its first message.
  */
-final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
+final class LifecycleGroup extends Supervisor implements LeadershipListener, LibraryCallbacks {
 
     /** Half of the default revoke timeout, so that an interrupted start can stop before a handover gives up. */
     private static final Duration START_LIMIT = Duration.ofSeconds(5);
@@ -61,16 +62,6 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
 
     /** Null while the members should not run. Written under {@link #changing}. */
     private volatile @Nullable Activation activation;
-
-    private volatile @Nullable Term elected;
-
-    /** The last term, until its revoked callback is called. */
-    private volatile @Nullable Term resumable;
-
-    /** Whether the tenure has resumed, and its elected callback is still waiting. */
-    private volatile boolean resumedEarly;
-
-    private volatile long lastToken;
 
     /** The token for which all members have had their first start. */
     private volatile long startedToken;
@@ -146,32 +137,23 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
     @OnLeaderElected
     @Override
     public void elected(Tenure tenure) {
-        lastToken = tenure.fencingToken();
-        resumedEarly = false;
-        follow(CallbackQueue.currentTerm());
+        assign(CallbackQueue.currentTerm(), tenure.fencingToken());
         reconcile(CallbackQueue::continueWith);
         CallbackQueue.continueWith(CallbackStep.internal(() -> startedToken = tenure.fencingToken()));
     }
 
-    /** Stops and restarts the members without the callbacks, if an earlier callback delays those. */
-    private void follow(Term term) {
-        elected = term;
-        resumable = term;
-        term.onDelayedRevocation(() -> {
-            CompletableFuture<?> due = usedByWork ? term.drained() : CompletableFuture.completedFuture(true);
-            CompletableFuture<Void> unused = due.thenRun(() -> {
-                if (term.equals(elected)) {
-                    suspend();
-                }
-            });
+    /** The members stop in the order of the revoked callbacks, unless an earlier callback delays those. */
+    @Override
+    protected void onSuspension(Term ending, Runnable action) {
+        ending.onDelayedRevocation(() -> {
+            CompletableFuture<?> due = usedByWork ? ending.drained() : CompletableFuture.completedFuture(true);
+            CompletableFuture<Void> unused = due.thenRun(action);
         });
-        term.onDelayedResumption(next -> {
-            if (term.equals(resumable)) {
-                resumedEarly = true;
-                follow(next);
-                executor.execute(this::reconcile);
-            }
-        });
+    }
+
+    @Override
+    protected void startWork() {
+        executor.execute(this::reconcile);
     }
 
     @Override
@@ -184,12 +166,11 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
     @OnLeaderRevoked
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void beginStop() {
-        resumable = null;
-        suspend();
+        stop();
     }
 
-    private void suspend() {
-        elected = null;
+    @Override
+    protected void stopWork() {
         stopping = CompletableFuture.runAsync(this::reconcile, executor);
     }
 
@@ -216,7 +197,7 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
         Activation current;
         changing.lock();
         try {
-            long token = lastToken;
+            long token = token();
             if (activation == null && shouldRun()) {
                 activation = new Activation();
             } else if (!shouldRun()) {
@@ -237,7 +218,7 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
     }
 
     private boolean shouldRun() {
-        return elected != null && contextRunning.getAsBoolean();
+        return isActive() && contextRunning.getAsBoolean();
     }
 
     /** Returns the members that should be running but are not, and those whose start has outlasted the leadership. */
@@ -252,7 +233,7 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
     }
 
     private void stopAll(long token) {
-        BooleanSupplier resumed = () -> (shouldRun() && lastToken == token) || stillLeads(token);
+        BooleanSupplier resumed = () -> (shouldRun() && token() == token) || stillLeads(token);
         NavigableMap<Integer, List<MemberControl>> phases = members.stream()
                 .collect(Collectors.groupingBy(MemberControl::phase, TreeMap::new, Collectors.toList()));
         for (List<MemberControl> phase : phases.descendingMap().values()) {
@@ -260,7 +241,7 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
                             phase.stream().map(member -> member.stop(resumed)).toArray(CompletableFuture<?>[]::new))
                     .join();
         }
-        // The node's timeouts end a handover.
+        // A handover waits for a member whose start is late. The node's timeouts end that handover, and so this loop.
         while (members.stream().anyMatch(MemberControl::isStoppingLate)
                 && LeadershipView.of(leadership()).isDraining()) {
             LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
@@ -269,13 +250,13 @@ final class LifecycleGroup implements LeadershipListener, LibraryCallbacks {
 
     /** A start on the callbacks' thread delays the elected callback that would report the resumption. */
     private boolean stillLeads(long token) {
-        return resumable != null
+        return isAssigned()
                 && contextRunning.getAsBoolean()
                 && LeadershipView.of(leadership()).admitsWork(token);
     }
 
     private boolean waitsForEarlierPhase(MemberControl member) {
-        return resumedEarly
+        return hasResumedEarly()
                 && members.stream().anyMatch(other -> other.phase() < member.phase() && other.isStoppingLate());
     }
 

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.node.ComponentProblem;
+import io.omnipaxos.internal.tasks.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,12 +21,6 @@ final class Supervision {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LifecycleGroup.class);
 
-    private static final Duration FIRST_DELAY = Duration.ofSeconds(2);
-    private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
-
-    /** A member that has run for this long has recovered from its earlier failures. */
-    private static final Duration STABLE = Duration.ofMinutes(1);
-
     private final Member member;
     private final Executor executor;
     private final Duration stopTimeout;
@@ -34,7 +29,10 @@ final class Supervision {
     private final List<CompletableFuture<Void>> stops = new CopyOnWriteArrayList<>();
 
     private State state = State.NEW;
+
+    /** When the state was entered, or the last failure was counted. The backoff and the recovery count from it. */
     private long sinceNanos;
+
     private int failures;
     private volatile @Nullable ComponentProblem problem;
 
@@ -115,7 +113,7 @@ final class Supervision {
     private void observe(boolean running, long nowNanos) {
         if (running && state != State.RUNNING) {
             changeTo(State.RUNNING, nowNanos);
-        } else if (running && nowNanos - sinceNanos >= STABLE.toNanos()) {
+        } else if (running && nowNanos - sinceNanos >= Backoff.STABLE.toNanos()) {
             failures = 0;
         } else if (!running && state != State.STOPPED) {
             changeTo(State.STOPPED, nowNanos);
@@ -167,8 +165,7 @@ final class Supervision {
     }
 
     private Duration delay() {
-        Duration doubled = FIRST_DELAY.multipliedBy(1L << Math.min(failures - 1, 8));
-        return doubled.compareTo(LONGEST_DELAY) < 0 ? doubled : LONGEST_DELAY;
+        return Backoff.OF_BEANS.after(failures);
     }
 
     private void changeTo(State next, long nowNanos) {

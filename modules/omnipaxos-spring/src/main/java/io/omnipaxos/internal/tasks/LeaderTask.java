@@ -29,16 +29,11 @@ import org.springframework.core.NestedExceptionUtils;
  * Runs one {@link WhileLeader} method during each term. There is at most one attempt at a time: the end of one starts the next.
  * Thread-safe. The node stops the task while it holds its own locks, so nothing calls the leadership under this object's monitor.
  */
-public final class LeaderTask {
+public final class LeaderTask extends Supervisor {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(WhileLeader.class);
 
-    private static final Duration FIRST_DELAY = Duration.ofMillis(500);
-    private static final Duration LONGEST_DELAY = Duration.ofSeconds(10);
     private static final Duration LAPSE_DELAY = Duration.ofMillis(20);
-
-    /** A task that has not failed for this long has recovered. */
-    private static final Duration STABLE = Duration.ofMinutes(1);
 
     /** How long a task has for its cleanup once no handover waits for it. */
     private static final Duration CLEANUP = Duration.ofSeconds(3);
@@ -54,23 +49,19 @@ public final class LeaderTask {
     // guarded by this
     private boolean stuck;
     private boolean warnedOfInterruptedStep;
-    private @Nullable Assignment assignment;
-
-    /** The last assignment, unless {@link #stop()} has withdrawn it. */
-    private @Nullable Assignment resumable;
-
+    private @Nullable Invocation invocation;
     private @Nullable Attempt attempt;
     private boolean backingOff;
     private int failures;
     private long totalFailures;
     private @Nullable String lastFailure;
 
-    private record Assignment(Term term, Leadership leadership, long token, Continuation method) {}
+    private record Invocation(LeadershipView leadership, long token, Continuation method) {}
 
     /** One call of the method. */
     private final class Attempt {
 
-        private final Assignment of;
+        private final Invocation of;
         private final Thread thread = threads.newThread(() -> run(this));
         private final StoppableCall call = new StoppableCall(thread, Duration.ZERO, CLEANUP);
         private final WorkUnits units = new WorkUnits(call, System::nanoTime);
@@ -81,7 +72,7 @@ public final class LeaderTask {
         private boolean stopped;
         private int lateTicks;
 
-        Attempt(Assignment of) {
+        Attempt(Invocation of) {
             this.of = of;
         }
     }
@@ -104,38 +95,26 @@ public final class LeaderTask {
     /** Runs the method until the term ends or {@link #stop()} is called. Does not block. */
     public synchronized void start(Term term, Leadership leadership, long token, Continuation method) {
         // A term that has ended starts nothing, but its tenure may resume.
-        if (assignment == null || !term.hasEnded()) {
+        if (!isActive() || !term.hasEnded()) {
             stop();
-            assign(new Assignment(term, leadership, token, method));
+            invocation = new Invocation(LeadershipView.of(leadership), token, method);
+            assign(term, token);
+            startWork();
         }
     }
 
-    private void assign(Assignment begun) {
-        assignment = begun;
-        resumable = begun;
-        begun.term().onEnd(() -> suspend(begun));
-        begun.term().onDelayedResumption(next -> resume(begun, next));
-        launch();
+    @Override
+    protected void onSuspension(Term ending, Runnable action) {
+        ending.onEnd(action);
     }
 
-    private synchronized void suspend(Assignment ended) {
-        if (ended.equals(assignment)) {
-            stop();
-            resumable = ended;
+    /** Interrupts the method, in a handover after its open unit of work. */
+    @Override
+    protected void stopWork() {
+        if (!isAssigned()) {
+            // The task outlives its bean, which it must not retain.
+            invocation = null;
         }
-    }
-
-    /** The callback that delays the next start may never return. */
-    private synchronized void resume(Assignment ended, Term next) {
-        if (ended.equals(resumable)) {
-            assign(new Assignment(next, ended.leadership(), ended.token(), ended.method()));
-        }
-    }
-
-    /** Interrupts the method, in a handover after its open unit of work. Does not block. */
-    public synchronized void stop() {
-        assignment = null;
-        resumable = null;
         Attempt running = attempt;
         if (running != null && !running.stopped) {
             running.stopped = true;
@@ -148,9 +127,10 @@ public final class LeaderTask {
         }
     }
 
-    private synchronized void launch() {
-        if (assignment != null && attempt == null && !backingOff) {
-            Attempt next = new Attempt(assignment);
+    @Override
+    protected synchronized void startWork() {
+        if (isActive() && invocation != null && attempt == null && !backingOff) {
+            Attempt next = new Attempt(invocation);
             try {
                 next.thread.start();
                 attempt = next;
@@ -168,9 +148,9 @@ public final class LeaderTask {
 
     @SuppressWarnings("try")
     private void run(Attempt current) {
-        Leadership leadership = current.of.leadership();
+        LeadershipView leadership = current.of.leadership();
         Throwable failure = null;
-        try (Admission admission = LeadershipView.of(leadership).admitWork()) {
+        try (Admission admission = leadership.admitWork()) {
             current.closeAdmission = admission::close;
             AdmittedWork work = AdmittedWork.of(admission);
             if (work != null) {
@@ -193,7 +173,7 @@ public final class LeaderTask {
         unused = Thread.interrupted();
         boolean refused = !current.begun.isDone() && (failure == null || failure instanceof NotLeaderException);
         // After a pause, the method can notice the loss of the lease before the node reports it.
-        finish(current, failure, !refused && LeadershipView.of(leadership).admitsWork());
+        finish(current, failure, !refused && leadership.admitsWork());
     }
 
     private synchronized boolean begin(Attempt current) {
@@ -205,11 +185,11 @@ public final class LeaderTask {
         stuck = false;
         late = false;
         if (ended.stopped) {
-            launch();
+            startWork();
         } else if (leads) {
             restartLater(failure);
         } else {
-            timer.accept(LAPSE_DELAY, this::launch);
+            timer.accept(LAPSE_DELAY, this::startWork);
         }
         if (ended.begun.isDone() && (ended.stopped || !leads)) {
             LOGGER.info(
@@ -252,14 +232,13 @@ public final class LeaderTask {
     }
 
     private void restartLater(@Nullable Throwable failure) {
-        long millis = Math.min(LONGEST_DELAY.toMillis(), FIRST_DELAY.toMillis() << Math.min(failures, 8));
-        failures++;
+        long millis = Backoff.OF_TASKS.after(++failures).toMillis();
         totalFailures++;
         backingOff = true;
-        unlessFailedAgain(STABLE.plusMillis(millis), this::forgetFailures);
+        unlessFailedAgain(Backoff.STABLE.plusMillis(millis), this::forgetFailures);
         unlessFailedAgain(Duration.ofMillis(millis), () -> {
             backingOff = false;
-            launch();
+            startWork();
         });
         if (failure == null) {
             lastFailure = "it returned";
@@ -296,7 +275,7 @@ public final class LeaderTask {
                 stopped.closeAdmission.run();
                 stopped.endedOrStuck.complete(null);
             } else {
-                check(stopped, LeadershipView.of(stopped.of.leadership()).isDraining());
+                check(stopped, stopped.of.leadership().isDraining());
             }
         });
     }
@@ -361,7 +340,7 @@ public final class LeaderTask {
         Attempt called = attempt != null && attempt.begun.isDone() ? attempt : null;
         State state;
         if (called == null) {
-            state = assignment != null && backingOff ? State.RESTARTING : State.STANDBY;
+            state = isActive() && backingOff ? State.RESTARTING : State.STANDBY;
         } else {
             state = called.stopped ? State.STOPPING : State.RUNNING;
         }
