@@ -58,10 +58,11 @@ class ArchitectureTest {
             Set.of("replica"),
             Set.of("storage", "transport", "statemachine", "leadership"),
             Set.of("internal.token", "internal.keys", "internal.service", "internal.slots"),
+            Set.of("internal.tenure.work"),
             Set.of("apply", "admission", "lock"),
             Set.of("database"),
             Set.of("node"),
-            Set.of("internal.tenure"),
+            Set.of("internal.tenure", "internal.grant"),
             Set.of("internal.runtime"),
             Set.of("internal.embedded", "internal.database"),
             Set.of("service", "memorylog"),
@@ -144,7 +145,8 @@ class ArchitectureTest {
                     ROOT + ".admission",
                     ROOT + ".memorylog",
                     ROOT + ".database",
-                    ROOT + ".internal.tenure")
+                    ROOT + ".internal.grant",
+                    ROOT + ".internal.tenure..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -222,13 +224,13 @@ class ArchitectureTest {
         return type.getPackageName().equals(ROOT) || type.getPackageName().startsWith(ROOT + ".");
     }
 
-    /** The package directly below the root or below {@code internal}; empty for the root itself. */
+    /** An internal package, or else the package directly below the root; empty for the root itself. */
     private static String area(JavaClass type) {
         String name = type.getPackageName();
         String[] parts = name.equals(ROOT)
                 ? new String[] {""}
                 : name.substring(ROOT.length() + 1).split("\\.", -1);
-        return parts[0].equals("internal") ? "internal." + parts[1] : parts[0];
+        return parts[0].equals("internal") ? String.join(".", parts) : parts[0];
     }
 
     private static SliceAssignment eachPackage() {

@@ -156,6 +156,7 @@ class ArchitectureTests {
                     "io.omnipaxos.spring.shedlock..",
                     "io.omnipaxos.spring.state..",
                     "io.omnipaxos.internal.jobs..",
+                    "io.omnipaxos.internal.lifecycle..",
                     "io.omnipaxos.internal.locks..",
                     "io.omnipaxos.internal.fencing..",
                     "io.omnipaxos.internal.guard..",

@@ -2,7 +2,7 @@ package io.omnipaxos.coordination;
 
 import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.admission.Nesting;
-import io.omnipaxos.internal.tenure.BoundFence;
+import io.omnipaxos.internal.grant.BoundFence;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.WorkContext;

@@ -1,8 +1,8 @@
 package io.omnipaxos.coordination;
 
 import io.omnipaxos.internal.concurrent.ClusterWaits;
-import io.omnipaxos.internal.tenure.GrantedLock;
-import io.omnipaxos.internal.tenure.SessionBound;
+import io.omnipaxos.internal.grant.GrantedLock;
+import io.omnipaxos.internal.grant.SessionBound;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;

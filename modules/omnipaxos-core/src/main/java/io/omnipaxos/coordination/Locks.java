@@ -1,9 +1,9 @@
 package io.omnipaxos.coordination;
 
 import io.omnipaxos.internal.concurrent.ClusterWaits;
+import io.omnipaxos.internal.grant.Orphans;
 import io.omnipaxos.internal.service.LockEntry;
 import io.omnipaxos.internal.slots.Slot;
-import io.omnipaxos.internal.tenure.Orphans;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;

@@ -8,7 +8,7 @@ import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.tenure.Grantor;
 import io.omnipaxos.internal.tenure.LeadershipContext;
 import io.omnipaxos.internal.tenure.LocalLeadership;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;

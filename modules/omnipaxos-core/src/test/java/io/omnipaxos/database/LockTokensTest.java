@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.coordination.LockStatus;
 import io.omnipaxos.coordination.VisibleTokens;
+import io.omnipaxos.internal.grant.GrantedLock;
 import io.omnipaxos.internal.slots.Slot;
-import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.simulation.QuietNodes;
 import java.time.Duration;

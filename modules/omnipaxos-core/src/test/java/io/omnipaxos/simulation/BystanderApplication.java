@@ -8,7 +8,7 @@ import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.LocalLeadership;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.LeaseState;

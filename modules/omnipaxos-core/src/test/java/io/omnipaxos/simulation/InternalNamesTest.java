@@ -10,7 +10,7 @@ import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Placement;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NameStatus;

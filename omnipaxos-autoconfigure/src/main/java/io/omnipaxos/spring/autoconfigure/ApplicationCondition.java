@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.tasks.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
 import io.omnipaxos.internal.tenure.Eligibility;
 import java.time.Duration;
 import java.util.Set;

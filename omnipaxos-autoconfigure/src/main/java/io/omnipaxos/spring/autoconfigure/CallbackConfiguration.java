@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.node.OverdueCallbacks;
-import io.omnipaxos.internal.preparation.Preparations;
-import io.omnipaxos.internal.tasks.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.OverdueCallbacks;
+import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.callback.CallbackPostProcessor;

@@ -2,8 +2,8 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.internal.tasks.LeaderTasks;
-import io.omnipaxos.internal.tasks.TaskMeters;
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.TaskMeters;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.metrics.CoordinationMeters;
 import io.omnipaxos.spring.metrics.JobMeters;

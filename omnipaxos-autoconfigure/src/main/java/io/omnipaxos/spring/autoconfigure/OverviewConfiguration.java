@@ -2,11 +2,11 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
 import io.omnipaxos.internal.once.RunOnceRecords;
 import io.omnipaxos.internal.overview.Overview;
 import io.omnipaxos.internal.overview.OverviewHints;
 import io.omnipaxos.internal.overview.StuckLocks;
-import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;

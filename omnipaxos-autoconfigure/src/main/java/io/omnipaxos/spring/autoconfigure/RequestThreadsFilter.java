@@ -3,7 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.internal.concurrent.RequestThreads;
 import io.omnipaxos.internal.concurrent.VirtualThreads;
-import io.omnipaxos.internal.preparation.WebThreads;
+import io.omnipaxos.internal.lifecycle.WebThreads;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.node.RestartableNode;

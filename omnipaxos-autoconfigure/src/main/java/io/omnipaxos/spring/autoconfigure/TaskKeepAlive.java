@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
 import io.omnipaxos.internal.node.KeepAlive;
-import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.node.NeverLeader;
 import java.util.function.Consumer;

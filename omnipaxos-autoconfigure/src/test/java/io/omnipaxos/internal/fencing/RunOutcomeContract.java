@@ -12,7 +12,7 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.fixtures.TestThreads;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.RunRecord;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.tenure;
 
-import io.omnipaxos.internal.concurrent.StoppableCall;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
-import io.omnipaxos.internal.token.CallbackProgress;
+import io.omnipaxos.internal.tenure.work.CallbackProgress;
+import io.omnipaxos.internal.tenure.work.StoppableCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

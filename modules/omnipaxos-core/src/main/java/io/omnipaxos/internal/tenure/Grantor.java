@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.tenure;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Tenure;
 import java.util.concurrent.CompletableFuture;

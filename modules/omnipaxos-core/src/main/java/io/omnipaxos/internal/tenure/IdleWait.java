@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.tenure;
 
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.IdentityHashMap;

@@ -1,4 +1,4 @@
-/** What scheduled jobs need to know and change about tokens, beyond the API of a leadership. */
+/** A parameter type of a released constructor of {@code Admissions}, which therefore cannot move. Not API. */
 @NullMarked
 package io.omnipaxos.internal.token;
 

@@ -10,7 +10,7 @@ import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.concurrent.SerialExecutor;
 import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.token.StopListener;
+import io.omnipaxos.internal.tenure.work.StopListener;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;

@@ -2,10 +2,10 @@ package io.omnipaxos.internal.overview;
 
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.LockStatus;
+import io.omnipaxos.internal.grant.Orphans;
 import io.omnipaxos.internal.overview.Problem.Kind;
 import io.omnipaxos.internal.overview.Problem.Severity;
 import io.omnipaxos.internal.scan.CachedScan;
-import io.omnipaxos.internal.tenure.Orphans;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.lifecycle.LifecycleGroup;
+import io.omnipaxos.internal.lifecycle.Member;
 import io.omnipaxos.spring.lifecycle.LeaderOnlyEndpoints.Handlers;
 import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;

@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.lifecycle.LifecycleGroup;
+import io.omnipaxos.internal.lifecycle.Member;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;

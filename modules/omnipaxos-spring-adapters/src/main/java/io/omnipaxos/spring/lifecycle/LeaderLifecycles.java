@@ -1,8 +1,9 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.lifecycle.LifecycleGroup;
+import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.node.ComponentProblem;
-import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.LeaderLifecycle;

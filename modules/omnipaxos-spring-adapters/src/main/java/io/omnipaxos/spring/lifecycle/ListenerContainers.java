@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.lifecycle.LifecycleGroup;
+import io.omnipaxos.internal.lifecycle.Member;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.context.SmartLifecycle;

@@ -1,7 +1,8 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.lifecycle.LifecycleGroup;
 import io.omnipaxos.internal.tenure.LeadershipView;
-import io.omnipaxos.internal.token.StopListener;
+import io.omnipaxos.internal.tenure.work.StopListener;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;

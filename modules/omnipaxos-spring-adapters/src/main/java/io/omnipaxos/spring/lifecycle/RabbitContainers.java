@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.internal.lifecycle.LifecycleGroup;
+import io.omnipaxos.internal.lifecycle.Member;
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.spring.lifecycle.LeaderOnlyEndpoints.Handlers;
 import java.lang.reflect.Method;

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.test;
 
+import io.omnipaxos.internal.lifecycle.LeaderTask;
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
 import io.omnipaxos.internal.names.NamedWork;
-import io.omnipaxos.internal.tasks.LeaderTask;
-import io.omnipaxos.internal.tasks.LeaderTasks;
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;

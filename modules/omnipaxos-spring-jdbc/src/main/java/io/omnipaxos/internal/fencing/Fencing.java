@@ -1,11 +1,11 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.grant.GrantedLock;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.FencedMethod;
 import io.omnipaxos.internal.guard.JobRun;
-import io.omnipaxos.internal.tenure.GrantedLock;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.OmniPaxosStartupException;

@@ -3,7 +3,7 @@ package io.omnipaxos.internal.fencing;
 import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.internal.guard.Suspensions;
 import io.omnipaxos.internal.outcome.RunProgress;
-import io.omnipaxos.internal.token.StopListener;
+import io.omnipaxos.internal.tenure.work.StopListener;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;

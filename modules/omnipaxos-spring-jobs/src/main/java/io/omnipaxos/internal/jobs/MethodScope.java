@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.jobs;
 
 import io.omnipaxos.internal.jobs.runtime.JobScope;
-import io.omnipaxos.internal.preparation.Preparations;
-import io.omnipaxos.internal.token.WorkOwner;
+import io.omnipaxos.internal.lifecycle.Preparations;
+import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.function.BiPredicate;

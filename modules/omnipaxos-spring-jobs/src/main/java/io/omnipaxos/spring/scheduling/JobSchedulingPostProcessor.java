@@ -7,7 +7,7 @@ import io.omnipaxos.internal.jobs.launch.JobRegistrar;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.shedlock.AdoptionSettings;
 import io.omnipaxos.internal.jobs.shedlock.ShedLockAdoption;
-import io.omnipaxos.internal.preparation.Preparations;
+import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.reflection.KotlinNames;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.internal.timers.ScheduledMethod;

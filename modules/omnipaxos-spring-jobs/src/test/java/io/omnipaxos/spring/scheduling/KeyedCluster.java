@@ -14,7 +14,7 @@ import io.omnipaxos.internal.jobs.runtime.JobWork;
 import io.omnipaxos.internal.jobs.runtime.Launcher;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.token.WorkOwner;
+import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.async;
 
-import io.omnipaxos.internal.concurrent.WorkUnits;
-import io.omnipaxos.internal.concurrent.WorkUnits.Kind;
+import io.omnipaxos.internal.tenure.work.WorkUnits;
+import io.omnipaxos.internal.tenure.work.WorkUnits.Kind;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.util.concurrent.CancellationException;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.transaction;
 
 import io.omnipaxos.internal.async.AsyncUnits;
-import io.omnipaxos.internal.concurrent.WorkUnits;
-import io.omnipaxos.internal.concurrent.WorkUnits.Kind;
+import io.omnipaxos.internal.tenure.work.WorkUnits;
+import io.omnipaxos.internal.tenure.work.WorkUnits.Kind;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;

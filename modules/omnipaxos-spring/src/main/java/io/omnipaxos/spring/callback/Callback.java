@@ -3,7 +3,7 @@ package io.omnipaxos.spring.callback;
 import io.omnipaxos.internal.async.AwaitedCoroutine;
 import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.async.Execution;
-import io.omnipaxos.internal.preparation.LibraryCallbacks;
+import io.omnipaxos.internal.lifecycle.LibraryCallbacks;
 import io.omnipaxos.internal.reflection.ListenerMethods;
 import io.omnipaxos.internal.reflection.Proxies;
 import io.omnipaxos.spring.OnLeaderRevoked;

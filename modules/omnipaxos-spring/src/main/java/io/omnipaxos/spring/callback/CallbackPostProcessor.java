@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.callback;
 
 import io.omnipaxos.internal.guard.CallFencing;
-import io.omnipaxos.internal.node.OverdueCallbacks;
-import io.omnipaxos.internal.preparation.Preparations;
-import io.omnipaxos.internal.tasks.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.OverdueCallbacks;
+import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.TestOverrides;

@@ -2,10 +2,10 @@ package io.omnipaxos.spring.callback;
 
 import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.guard.CallFencing;
-import io.omnipaxos.internal.preparation.UndeclaredResources;
-import io.omnipaxos.internal.tasks.LeaderTask;
-import io.omnipaxos.internal.tasks.LeaderTasks;
-import io.omnipaxos.internal.tasks.TaskThread;
+import io.omnipaxos.internal.lifecycle.LeaderTask;
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.TaskThread;
+import io.omnipaxos.internal.lifecycle.UndeclaredResources;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Tenure;

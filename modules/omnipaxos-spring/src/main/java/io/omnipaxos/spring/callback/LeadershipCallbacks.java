@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.callback;
 
-import io.omnipaxos.internal.node.OverdueCallbacks;
-import io.omnipaxos.internal.preparation.LibraryCallbacks;
-import io.omnipaxos.internal.preparation.Preparations;
-import io.omnipaxos.internal.preparation.PreparedBeans;
+import io.omnipaxos.internal.lifecycle.LibraryCallbacks;
+import io.omnipaxos.internal.lifecycle.OverdueCallbacks;
+import io.omnipaxos.internal.lifecycle.Preparations;
+import io.omnipaxos.internal.lifecycle.PreparedBeans;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.CallbackStep;
 import io.omnipaxos.leadership.LeaderChange;

@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.AsyncUnits;
-import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.JobRun;
+import io.omnipaxos.internal.tenure.work.WorkUnits;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import java.util.concurrent.CompletableFuture;

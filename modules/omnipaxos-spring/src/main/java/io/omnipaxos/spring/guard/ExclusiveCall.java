@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.grant.GrantedLock;
 import io.omnipaxos.internal.guard.Suspensions;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
 import io.omnipaxos.internal.outcome.RunProgress;
-import io.omnipaxos.internal.tenure.GrantedLock;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;

@@ -6,14 +6,15 @@ import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.internal.guard.Suspensions;
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.lifecycle.PreparationWait;
+import io.omnipaxos.internal.lifecycle.Preparations;
+import io.omnipaxos.internal.lifecycle.PreparedBeans;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
-import io.omnipaxos.internal.preparation.Preparations;
-import io.omnipaxos.internal.preparation.PreparedBeans;
 import io.omnipaxos.internal.tenure.LeadershipView;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.internal.timers.Timers;
-import io.omnipaxos.internal.token.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -53,7 +54,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final SkipWarnings warnings = new SkipWarnings();
     private final UnrecordedTimers unrecordedTimers = new UnrecordedTimers();
 
-    /** For the first leader. */
+    /** The scheduled methods of which a call is waiting for the first leader. */
     private final Set<Timed> waiting = ConcurrentHashMap.newKeySet();
 
     LeaderOnlyInterceptor(
@@ -143,8 +144,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             return null;
         }
         LeaderOnlyMethod method = call.method();
-        boolean entryPoint =
-                method.handler() || method.runner() || (method.scheduled() && TimerCalls.includes(invocation));
+        boolean entryPoint = method.handler()
+                || method.runner()
+                || CallObserver.CURRENT.get() != null
+                || (method.scheduled() && TimerCalls.includes(invocation));
         return new PreparationWait(
                 preparations.get(),
                 beans,
@@ -227,7 +230,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         return new NotLeaderException(describe(invocation) + " did not run: " + reason, null);
     }
 
-    /** Also if the call is admitted, because a single node admits every call. */
+    /** Warns even if the call is admitted, because a single node admits every call. */
     private void warnIfCalledByKey(MethodInvocation invocation) {
         if (CallObserver.CURRENT.get() != null) {
             leaderships
@@ -254,7 +257,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                 && TimerCalls.includes(call.invocation());
     }
 
-    /** Such work must not obtain the current token by calling another method. */
+    /** Work of an earlier tenure must not obtain the current token by calling another method. */
     private boolean isWorkOfEarlierLeadership(Leadership current, Admission admission) {
         OptionalLong surrounding = current.findFencingToken();
         if (surrounding.isEmpty() || surrounding.getAsLong() == admission.fencingToken()) {
@@ -266,7 +269,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                 .isEmpty();
     }
 
-    /** Work that the node itself begins waits for its first leader: the next time may be tomorrow. */
+    /** A timer, runner or listener waits for the first election, because all nodes would otherwise skip that call. */
     private Admission admit(Call call, Leadership current) {
         if (call.method().execution() == Execution.IMMEDIATE) {
             // A call from running work is part of that work, which continues after a suspension.
@@ -304,7 +307,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
     }
 
-    /** A timed method of one object, whatever that object is equal to. */
+    /** A scheduled method of one bean. Beans are compared by identity. */
     private record Timed(@Nullable Object target, Method method) {
 
         @Override

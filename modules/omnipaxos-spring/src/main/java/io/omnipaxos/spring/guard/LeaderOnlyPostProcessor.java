@@ -2,9 +2,9 @@ package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.guard.CallFencing;
+import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.observation.ExclusiveObserver;
-import io.omnipaxos.internal.preparation.Preparations;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Leadership;

@@ -2,8 +2,8 @@ package io.omnipaxos.spring.state;
 
 import io.omnipaxos.admission.Nesting;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
-import io.omnipaxos.internal.concurrent.WorkUnits;
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.tenure.work.WorkUnits;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.AppendException;

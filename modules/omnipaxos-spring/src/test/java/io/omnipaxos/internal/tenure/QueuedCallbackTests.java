@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.tasks.LeaderTask;
-import io.omnipaxos.internal.tasks.LeaderTasks;
-import io.omnipaxos.internal.tasks.TaskStatus.State;
+import io.omnipaxos.internal.lifecycle.LeaderTask;
+import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.TaskStatus.State;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.spring.FakeLeadership;

@@ -5,7 +5,7 @@ import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.internal.jobs.engine.Notice;
 import io.omnipaxos.internal.jobs.engine.RunRef;
 import io.omnipaxos.internal.tenure.LeadershipView;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.service.job.JobCommand;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.View;
-import io.omnipaxos.internal.token.WorkOwner;
+import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord.Claim;

@@ -4,7 +4,7 @@ import io.omnipaxos.apply.Services;
 import io.omnipaxos.internal.directory.NodeInfo;
 import io.omnipaxos.internal.jobs.engine.View;
 import io.omnipaxos.internal.tenure.LeadershipView;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaseState;

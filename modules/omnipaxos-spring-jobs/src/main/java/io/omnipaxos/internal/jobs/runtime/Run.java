@@ -5,7 +5,7 @@ import io.omnipaxos.internal.jobs.engine.RunStatus;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.outcome.RunFacts.Stop;
 import io.omnipaxos.internal.outcome.RunProgress;
-import io.omnipaxos.internal.token.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.RunRecord.Claim;

@@ -1,0 +1,49 @@
+package io.omnipaxos.internal.tenure.work;
+
+import io.omnipaxos.internal.token.TokenRenewal;
+import io.omnipaxos.leadership.WorkContext;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The leadership that has admitted a piece of work. Work reaches it through {@link AdmittedWork#owner}, which also works behind a decorator
+ * and after a restart of the node. The defaults describe a leadership without handovers and callbacks. Thread-safe.
+ */
+public interface WorkOwner extends TokenRenewal {
+
+    WorkOwner NONE = token -> CompletableFuture.completedFuture(false);
+
+    /** Called once for each {@code Admissions}, with a live view of its running work. Returns the key under which threads bind that work. */
+    default WorkContext.Key<AdmittedWork> attach(Collection<? extends AdmittedWork> running) {
+        return new WorkContext.Key<>();
+    }
+
+    /** Returns whether the current {@code Admissions} has awaited work. Only an owner that replaces its admissions needs to tell. */
+    default boolean hasLaterWork() {
+        return false;
+    }
+
+    /** Called on the thread of work that {@linkplain AdmittedWork#needsExtendedLease needs an extended lease} from this moment. */
+    default void extendLease() {}
+
+    /** Returns the configured time for which a handover waits for running work. */
+    default Duration drainTimeout() {
+        return Duration.ZERO;
+    }
+
+    /** As {@link #drainTimeout}, but longer during a shutdown. */
+    default Duration handoverTimeout() {
+        return Duration.ZERO;
+    }
+
+    /** Returns whether a job must not start a run now, because a handover waits for a moment without its runs. */
+    default boolean holdsBack(Object job) {
+        return false;
+    }
+
+    /** Returns the progress of the callbacks. Those of an election are due from the moment at which its token admits work. */
+    default CallbackProgress callbackProgress(long token) {
+        return CallbackProgress.IDLE;
+    }
+}

@@ -1,0 +1,364 @@
+package io.omnipaxos.internal.tenure.work;
+
+import io.omnipaxos.internal.concurrent.Interrupter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The units of work of a leader task: its transactions, its leader-only calls and its calls of the log. A handover interrupts the task
+ * between two units, because the successor would repeat one that was cut short.
+ *
+ * <p>The code between two units may acknowledge the last message, or take the next one, and only the task knows where one ends and the
+ * other begins. A task that has a <em>stop point</em> gets a grace period to reach it. That is the {@linkplain #check check} of its
+ * loop or, for parallel workers, the start of their next unit. Any other task is interrupted as its unit ends.
+ *
+ * <p>The static methods are for the thread that does the work, and have no effect unless it runs a task. The others are thread-safe.
+ */
+public final class WorkUnits {
+
+    /** The time for an open transaction. */
+    private static final int LIMIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
+
+    /** The time from the end of a unit to the stop point. */
+    private static final int GRACE_TICKS = StoppableCall.TICKS_PER_SECOND / 2;
+
+    /** A call of this age has only the time of a transaction, because it may contain the task's whole loop. */
+    private static final long ENDLESS_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** For how long an interrupted task can still call the log. A loop may depend on the failure of such a call to end. */
+    private static final long CLEANUP_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** A unit is interrupted this long before the drain timeout, so that the task can clean up under its lease. */
+    private static final Duration CLEANUP_RESERVE = Duration.ofSeconds(2);
+
+    private static final ThreadLocal<@Nullable WorkUnits> CURRENT = new ThreadLocal<>();
+
+    private final StoppableCall call;
+    private final LongSupplier nanoTime;
+    private final CompletableFuture<Void> unitEnded = new CompletableFuture<>();
+
+    // Guarded by this.
+    private final List<Unit> open = new ArrayList<>();
+    private State state = State.RUNNING;
+
+    /** The interrupt that was sent between two units. A unit that begins as it arrives takes it back. */
+    private @Nullable Interrupter sent;
+
+    /** Stops a task whose work runs on other threads, without blocking. Null for a blocking task. */
+    private @Nullable Runnable cancellation;
+
+    private boolean hasStopPoint;
+    private boolean interruptedAfterUnit;
+    private boolean heldTransaction;
+
+    /** When the last transaction or leader-only call ended, or null before the first. */
+    private @Nullable Long endedNanos;
+
+    private @Nullable Long cleanupBeganNanos;
+
+    /** The ticks since the stop was requested. The first one follows that request immediately. */
+    private int ticks;
+
+    /** The last tick at which no unit was open. */
+    private int openedTick;
+
+    /** Before this tick, the task is not interrupted between units. */
+    private int graceEndTick;
+
+    public enum Kind {
+        TRANSACTION,
+        /** Its code changes threads, so the units within it cannot be told from those of other workers. */
+        REACTIVE_TRANSACTION,
+        CALL,
+        LOG_CALL
+    }
+
+    private record Unit(Object key, Kind kind, BooleanSupplier hasEnded, Thread thread, long beganNanos) {}
+
+    private enum State {
+        RUNNING,
+        /** The interrupt is due once no unit is open and the grace period has ended. */
+        DEFERRED,
+        INTERRUPTED,
+        /** No unit is protected any more. */
+        ENFORCED
+    }
+
+    public WorkUnits(StoppableCall call, LongSupplier nanoTime) {
+        this.call = call;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Called by the task's thread before the task. */
+    public void attach() {
+        CURRENT.set(this);
+    }
+
+    /** Called by the task's thread after the task. No interrupt follows. */
+    public void detach() {
+        CURRENT.remove();
+        Interrupter last;
+        synchronized (this) {
+            state = State.ENFORCED;
+            last = sent;
+        }
+        unitEnded.complete(null);
+        if (last != null) {
+            last.end();
+        }
+    }
+
+    /** Returns null unless the calling thread runs a task. */
+    public static @Nullable WorkUnits current() {
+        return CURRENT.get();
+    }
+
+    /**
+     * Declares that the task continues on other threads, while its own waits for it.
+     *
+     * @param cancel replaces the interrupt at the end of a unit, which would reach the task only after it has begun the next one
+     */
+    public synchronized void delegate(Runnable cancel) {
+        cancellation = cancel;
+    }
+
+    /** Returns whether the calling thread may be within an open transaction of a {@linkplain #delegate delegated} task. */
+    public synchronized boolean mayBeInTransaction() {
+        return open.stream()
+                .anyMatch(unit -> unit.kind() == Kind.REACTIVE_TRANSACTION
+                        || (unit.kind() == Kind.TRANSACTION && unit.thread().equals(Thread.currentThread())));
+    }
+
+    /**
+     * Begins a unit of a delegated task, and returns its end. Any thread may call either.
+     *
+     * @param nested whether it is part of an open unit
+     * @param canWait whether the caller can wait for the task's cancellation
+     * @return null if the caller must wait for that, so that the open units of other workers can end
+     */
+    public @Nullable Runnable beginDelegated(Kind kind, boolean nested, boolean canWait) {
+        Object key = new Object();
+        Runnable due;
+        synchronized (this) {
+            if (!nested) {
+                hasStopPoint = canWait && (hasStopPoint || !open.isEmpty());
+                if (canWait && state == State.DEFERRED) {
+                    heldTransaction |= kind != Kind.CALL;
+                    return null;
+                }
+            }
+            add(key, kind, () -> false);
+            due = state == State.RUNNING || state == State.DEFERRED ? null : cancellation;
+        }
+        if (due != null) {
+            // The interrupt may still be on its way, and would cancel this unit halfway.
+            due.run();
+        }
+        return () -> close(key);
+    }
+
+    /**
+     * Begins a unit, or a part of the open one. A call of the log also succeeds just after the interrupt, because it may write a
+     * checkpoint.
+     *
+     * @param hasEnded whether it has ended without a call of {@link #end}
+     */
+    public static void begin(Object key, Kind kind, BooleanSupplier hasEnded) {
+        WorkUnits units = CURRENT.get();
+        if (units != null) {
+            units.open(key, kind, hasEnded);
+        }
+    }
+
+    /** Ends a unit, and sets the interrupt status if that is due. */
+    public static void end(Object key) {
+        WorkUnits units = CURRENT.get();
+        if (units != null) {
+            units.close(key);
+        }
+    }
+
+    /** Returns whether a {@link #check} would have an effect, so that the caller can skip an expensive test. */
+    public synchronized boolean awaitsCheck() {
+        return open.isEmpty() && cancellation == null && (!hasStopPoint || state == State.DEFERRED);
+    }
+
+    /** Called before the task's own code checks its interrupt status. Sets that status if a stop is pending. */
+    public synchronized void check() {
+        if (awaitsCheck()) {
+            hasStopPoint = true;
+            if (state == State.DEFERRED) {
+                interruptCurrentThread(true);
+            }
+        }
+    }
+
+    private void interruptCurrentThread(boolean afterUnit) {
+        state = State.INTERRUPTED;
+        graceEndTick = 0;
+        interruptedAfterUnit |= afterUnit;
+        Thread.currentThread().interrupt();
+        unitEnded.complete(null);
+    }
+
+    private synchronized void add(Object key, Kind kind, BooleanSupplier hasEnded) {
+        open.removeIf(earlier -> earlier.hasEnded().getAsBoolean());
+        openedTick = open.isEmpty() ? ticks : openedTick;
+        open.add(new Unit(key, kind, hasEnded, Thread.currentThread(), nanoTime.getAsLong()));
+    }
+
+    private void open(Object key, Kind kind, BooleanSupplier hasEnded) {
+        Interrupter arriving;
+        synchronized (this) {
+            add(key, kind, hasEnded);
+            arriving = state == State.INTERRUPTED ? sent : null;
+            sent = arriving == null ? sent : null;
+        }
+        if (arriving != null) {
+            defer(!arriving.end());
+        }
+        if (kind == Kind.LOG_CALL) {
+            allowCleanup();
+        }
+    }
+
+    private synchronized void allowCleanup() {
+        if (state == State.INTERRUPTED
+                && open.size() == 1
+                && Thread.currentThread().isInterrupted()) {
+            long began = cleanupBeganNanos == null ? nanoTime.getAsLong() : cleanupBeganNanos;
+            cleanupBeganNanos = began;
+            if (nanoTime.getAsLong() - began < CLEANUP_NANOS) {
+                defer(false);
+            }
+        }
+    }
+
+    /** An interrupt that the task has already consumed is not repeated, because that would end its cleanup. */
+    private synchronized void defer(boolean undelivered) {
+        if (state == State.INTERRUPTED && (Thread.interrupted() || undelivered)) {
+            state = State.DEFERRED;
+        } else if (undelivered) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void close(Object key) {
+        Runnable due = closeAndInterrupt(key);
+        if (due != null) {
+            // Without the monitor, because it runs application code.
+            due.run();
+            unitEnded.complete(null);
+        }
+    }
+
+    /** Returns the cancellation if that is due instead of an interrupt. */
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized @Nullable Runnable closeAndInterrupt(Object key) {
+        boolean oldest =
+                !open.isEmpty() && open.get(0).key() == key && open.get(0).kind() != Kind.LOG_CALL;
+        if (oldest) {
+            endedNanos = nanoTime.getAsLong();
+        }
+        if (!open.removeIf(unit -> unit.key() == key) || !open.isEmpty() || state != State.DEFERRED) {
+            return null;
+        }
+        // A later unit gets no grace period, or an inner loop would extend it without end.
+        if (oldest && openedTick <= GRACE_TICKS) {
+            extendGrace();
+        }
+        if (isInGrace()) {
+            return null;
+        }
+        state = State.INTERRUPTED;
+        if (cancellation == null) {
+            interruptCurrentThread(oldest);
+        }
+        return cancellation;
+    }
+
+    private void extendGrace() {
+        graceEndTick = Math.max(graceEndTick, ticks + GRACE_TICKS + 1);
+    }
+
+    private boolean isInGrace() {
+        return hasStopPoint && ticks < graceEndTick;
+    }
+
+    /** Interrupts the task, or returns false if that waits for the end of a unit or for the stop point. Does not block. */
+    public synchronized boolean interruptBetweenUnits() {
+        if (state == State.RUNNING) {
+            state = State.DEFERRED;
+            if (endedNanos != null && nanoTime.getAsLong() - endedNanos < GRACE_TICKS * StoppableCall.TICK.toNanos()) {
+                extendGrace();
+            }
+            interruptIfDue();
+        }
+        return state != State.DEFERRED;
+    }
+
+    private void interruptIfDue() {
+        if (state == State.DEFERRED && open.isEmpty() && !isInGrace()) {
+            state = State.INTERRUPTED;
+            interruptedAfterUnit |= graceEndTick > 0 && hasStopPoint && cancellation == null;
+            sent = new Interrupter(call.thread());
+            sent.interruptInBackground();
+            unitEnded.complete(null);
+        }
+    }
+
+    /** Completes once the task has been interrupted or cancelled, after {@link #interruptBetweenUnits}. */
+    public CompletableFuture<Void> unitEnded() {
+        return unitEnded.copy();
+    }
+
+    /** Returns whether {@link #unitEnded} is complete, without creating a future that is retained until then. */
+    public boolean hasUnitEnded() {
+        return unitEnded.isDone();
+    }
+
+    /** Returns whether the interrupt may have hit a step that completes a unit, such as an acknowledgement. */
+    public synchronized boolean wasInterruptedAfterUnit() {
+        return interruptedAfterUnit;
+    }
+
+    /** Returns whether a worker had to wait before a transaction, for which it may already have taken a message. */
+    public synchronized boolean hasHeldTransaction() {
+        return heldTransaction;
+    }
+
+    /**
+     * Called with each tick after {@link #interruptBetweenUnits}. Interrupts a task that has run out of time.
+     *
+     * @param drainTimeout that of the handover that waits for the task, or zero if none does
+     * @return whether this tick has cut a unit short
+     */
+    public synchronized boolean tick(Duration drainTimeout) {
+        long reserve = Math.min(CLEANUP_RESERVE.toMillis(), drainTimeout.toMillis() / 2);
+        boolean late = ++ticks * StoppableCall.TICK.toMillis() > drainTimeout.toMillis() - reserve;
+        boolean overdue = !open.isEmpty()
+                && ticks - openedTick > LIMIT_TICKS
+                && open.stream().noneMatch(this::hasDrainTimeout);
+        boolean interrupts = state == State.DEFERRED && (late || overdue);
+        if (interrupts) {
+            state = State.INTERRUPTED;
+            call.interrupt();
+            unitEnded.complete(null);
+        }
+        interruptIfDue();
+        state = drainTimeout.isZero() ? State.ENFORCED : state;
+        return interrupts && !open.isEmpty();
+    }
+
+    /** A call that contains the task's whole loop would delay each handover by the drain timeout. */
+    private boolean hasDrainTimeout(Unit unit) {
+        return unit.kind() == Kind.CALL
+                && (hasStopPoint || endedNanos != null)
+                && nanoTime.getAsLong() - unit.beganNanos() < ENDLESS_NANOS;
+    }
+}

@@ -1,0 +1,296 @@
+package io.omnipaxos.internal.tenure.work;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.omnipaxos.internal.tenure.work.WorkUnits.Kind;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The test's own thread is the task. */
+class WorkUnitsTest {
+
+    private static final int LIMIT_TICKS = 30;
+    private static final int GRACE_TICKS = 5;
+    private static final Duration DRAIN = Duration.ofMinutes(1);
+
+    private final StoppableCall call = new StoppableCall(Thread.currentThread(), Duration.ZERO, Duration.ZERO);
+    private final AtomicLong nanos = new AtomicLong();
+    private final WorkUnits units = new WorkUnits(call, nanos::get);
+
+    @BeforeEach
+    void attach() {
+        units.attach();
+    }
+
+    @AfterEach
+    void detach() {
+        units.detach();
+        call.end();
+        Thread.interrupted();
+    }
+
+    @Test
+    void theInterruptFollowsTheOutermostUnit() {
+        begin("transaction");
+        begin("call");
+
+        assertThat(units.interruptBetweenUnits()).isFalse();
+        WorkUnits.end("call");
+        assertThat(Thread.interrupted()).isFalse();
+
+        WorkUnits.end("transaction");
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aUnitThatBeginsAsTheInterruptArrivesIsCompleted(boolean arrived) {
+        assertThat(units.interruptBetweenUnits()).isTrue();
+        while (arrived && !Thread.currentThread().isInterrupted()) {
+            LockSupport.park();
+        }
+
+        begin("transaction");
+        assertThat(Thread.interrupted()).isFalse();
+
+        WorkUnits.end("transaction");
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void aDelegatedUnitThatBeginsAfterTheStopCancelsItsTaskFirst() {
+        AtomicInteger cancellations = new AtomicInteger();
+        units.delegate(cancellations::incrementAndGet);
+        units.beginDelegated(Kind.TRANSACTION, false, true).run();
+        assertThat(cancellations).hasValue(0);
+
+        units.interruptBetweenUnits();
+        units.beginDelegated(Kind.TRANSACTION, false, true);
+
+        assertThat(cancellations).hasValue(1);
+    }
+
+    @Test
+    void aCleanupIsNotInterruptedASecondTime() {
+        units.interruptBetweenUnits();
+        awaitInterrupt();
+
+        begin("transaction");
+        WorkUnits.end("transaction");
+
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCheckpointIsShieldedOnlyInAHandover(boolean handover) {
+        begin("transaction");
+        units.interruptBetweenUnits();
+        WorkUnits.end("transaction");
+        units.tick(handover ? DRAIN : Duration.ZERO);
+
+        WorkUnits.begin("put", Kind.LOG_CALL, () -> false);
+        assertThat(Thread.currentThread().isInterrupted()).isNotEqualTo(handover);
+
+        WorkUnits.end("put");
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void aLostLeaseInterruptsTheOpenUnit() {
+        begin("transaction");
+        units.interruptBetweenUnits();
+
+        units.tick(Duration.ZERO);
+
+        awaitInterrupt();
+    }
+
+    @Test
+    void aUnitIsInterruptedInTimeForACleanup() {
+        begin("transaction");
+        units.interruptBetweenUnits();
+
+        IntStream.rangeClosed(0, 10).forEach(tick -> units.tick(Duration.ofSeconds(2)));
+        awaitInterrupt();
+        WorkUnits.end("transaction");
+
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void aFirstUnitIsInterruptedAfterThreeSeconds() {
+        WorkUnits.begin("checkpoint", Kind.LOG_CALL, () -> false);
+        WorkUnits.end("checkpoint");
+        WorkUnits.begin("loop", Kind.CALL, () -> false);
+        units.interruptBetweenUnits();
+
+        tick(LIMIT_TICKS);
+        assertThat(units.interruptBetweenUnits()).isFalse();
+
+        tick(1);
+        awaitInterrupt();
+    }
+
+    @Test
+    void aTransactionHasThreeSecondsEvenIfItIsBusy() {
+        complete("first");
+        begin("second");
+        units.interruptBetweenUnits();
+
+        tick(LIMIT_TICKS);
+        assertThat(units.interruptBetweenUnits()).isFalse();
+
+        assertThat(units.tick(DRAIN)).as("cut short").isTrue();
+        awaitInterrupt();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCallInALoopHasTheDrainTimeoutUntilItIsThirtySecondsOld(boolean checks) {
+        if (checks) {
+            units.check();
+        } else {
+            complete("first");
+        }
+        WorkUnits.begin("call", Kind.CALL, () -> false);
+        units.interruptBetweenUnits();
+
+        tick(10 * LIMIT_TICKS);
+        assertThat(units.interruptBetweenUnits()).isFalse();
+
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(30));
+        tick(1);
+        awaitInterrupt();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTaskThatChecksHasHalfASecondAfterItsUnit(boolean stoppedInUnit) {
+        units.check();
+        begin("transaction");
+        if (stoppedInUnit) {
+            units.interruptBetweenUnits();
+            tick(LIMIT_TICKS);
+        }
+        WorkUnits.end("transaction");
+        units.interruptBetweenUnits();
+
+        tick(GRACE_TICKS);
+        assertThat(units.unitEnded()).isNotDone();
+
+        tick(1);
+        awaitInterrupt();
+        assertThat(units.wasInterruptedAfterUnit()).isTrue();
+    }
+
+    @Test
+    void anIdleTaskIsInterruptedAtOnce() {
+        units.check();
+        complete("transaction");
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(500));
+
+        assertThat(units.interruptBetweenUnits()).isTrue();
+        assertThat(units.wasInterruptedAfterUnit()).isFalse();
+    }
+
+    @Test
+    void theInterruptArrivesWithTheCheckAfterTheUnitAndOutlastsACheckpoint() {
+        units.check();
+        begin("transaction");
+        units.interruptBetweenUnits();
+        units.check();
+        WorkUnits.end("transaction");
+        assertThat(Thread.interrupted()).isFalse();
+
+        units.check();
+        WorkUnits.begin("put", Kind.LOG_CALL, () -> false);
+        WorkUnits.end("put");
+
+        assertThat(units.unitEnded()).isDone();
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void anInnerLoopDoesNotExtendTheGracePeriodWithoutEnd() {
+        units.check();
+        complete("transaction");
+        units.interruptBetweenUnits();
+
+        for (int round = 0; round <= 2 * GRACE_TICKS; round++) {
+            complete("transaction");
+            tick(1);
+        }
+
+        awaitInterrupt();
+    }
+
+    @Test
+    void aLostLeaseLeavesNoGracePeriod() {
+        units.check();
+        complete("transaction");
+        units.interruptBetweenUnits();
+
+        units.tick(Duration.ZERO);
+
+        awaitInterrupt();
+    }
+
+    @Test
+    void parallelWorkersFinishTheirUnitsAndBeginNoOther() {
+        units.delegate(() -> {});
+        Runnable first = units.beginDelegated(Kind.TRANSACTION, false, true);
+        Runnable second = units.beginDelegated(Kind.TRANSACTION, false, true);
+        units.interruptBetweenUnits();
+
+        first.run();
+        assertThat(units.beginDelegated(Kind.TRANSACTION, false, true)).isNull();
+        units.beginDelegated(Kind.TRANSACTION, true, true).run();
+        second.run();
+        tick(GRACE_TICKS);
+        assertThat(units.unitEnded()).isNotDone();
+
+        tick(1);
+        awaitInterrupt();
+    }
+
+    @Test
+    void aUnitWhoseEndWasNotReportedDoesNotHideTheNextOne() {
+        WorkUnits.begin("failed", Kind.TRANSACTION, () -> true);
+        begin("transaction");
+        units.interruptBetweenUnits();
+
+        WorkUnits.end("transaction");
+
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    private static void begin(String unit) {
+        WorkUnits.begin(unit, Kind.TRANSACTION, () -> false);
+    }
+
+    private static void complete(String unit) {
+        begin(unit);
+        WorkUnits.end(unit);
+    }
+
+    private void tick(int count) {
+        IntStream.range(0, count).forEach(tick -> units.tick(DRAIN));
+    }
+
+    private static void awaitInterrupt() {
+        assertThatThrownBy(() -> new CountDownLatch(1).await(1, TimeUnit.MINUTES))
+                .isInstanceOf(InterruptedException.class);
+    }
+}
