@@ -155,6 +155,7 @@ class ArchitectureTests {
                     "io.omnipaxos.spring.scope..",
                     "io.omnipaxos.spring.shedlock..",
                     "io.omnipaxos.spring.state..",
+                    "io.omnipaxos.internal.checks..",
                     "io.omnipaxos.internal.jobs..",
                     "io.omnipaxos.internal.lifecycle..",
                     "io.omnipaxos.internal.locks..",

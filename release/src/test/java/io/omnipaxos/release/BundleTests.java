@@ -39,6 +39,25 @@ class BundleTests {
 
     /** No application could refer to them. */
     private static final Set<String> REMOVED_PACKAGE_PRIVATE_CLASSES = Set.of(
+            "io/omnipaxos/spring/guard/CandidateMethod.class",
+            "io/omnipaxos/spring/guard/ClassCoverage.class",
+            "io/omnipaxos/spring/guard/Guard.class",
+            "io/omnipaxos/spring/guard/GuardedMethods.class",
+            "io/omnipaxos/spring/guard/LeaderOnlyMethod.class",
+            "io/omnipaxos/spring/guard/Raised.class",
+            "io/omnipaxos/spring/guard/Refusal.class",
+            "io/omnipaxos/spring/guard/RunOnceRefusal.class",
+            "io/omnipaxos/spring/guard/SelfCalls.class",
+            "io/omnipaxos/spring/guard/Supertypes.class",
+            "io/omnipaxos/spring/guard/TaskChecks.class",
+            "io/omnipaxos/spring/guard/UnfinishedResult.class",
+            "io/omnipaxos/spring/guard/PreparationWait.class",
+            "io/omnipaxos/spring/node/DelegatingLeadership.class",
+            "io/omnipaxos/spring/node/NodeWork.class",
+            "io/omnipaxos/spring/lifecycle/LifecycleGroup.class",
+            "io/omnipaxos/spring/lifecycle/Member.class",
+            "io/omnipaxos/spring/lifecycle/MemberControl.class",
+            "io/omnipaxos/spring/lifecycle/Supervision.class",
             "io/omnipaxos/spring/callback/SuspendingCallbacks.class",
             "io/omnipaxos/spring/guard/Continuations.class",
             "io/omnipaxos/spring/guard/Execution.class");

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.checks.CandidateMethod;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.checks.Guard;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ClassFilter;

@@ -1,6 +1,8 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.checks.Guard;
+import io.omnipaxos.internal.checks.LeaderOnlyMethod;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.guard.JobRun;

@@ -1,6 +1,10 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.AwaitedPublisher;
+import io.omnipaxos.internal.checks.Guard;
+import io.omnipaxos.internal.checks.GuardedMethods;
+import io.omnipaxos.internal.checks.Refusal;
+import io.omnipaxos.internal.checks.Supertypes;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.names.LeadershipResolver;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.checks.GuardedMethods;
 import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import java.lang.reflect.Method;

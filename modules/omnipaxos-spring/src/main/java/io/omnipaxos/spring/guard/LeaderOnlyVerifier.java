@@ -1,5 +1,8 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.checks.Guard;
+import io.omnipaxos.internal.checks.GuardedMethods;
+import io.omnipaxos.internal.checks.TaskChecks;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.spring.OmniPaxosStartupException;

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.Coroutines;
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.checks.Guard;
 import io.omnipaxos.internal.outcome.RunProgress;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.checks.ClassCoverage;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OmniPaxosStartupException;
@@ -162,14 +163,9 @@ public final class OwnAnnotations {
         return false;
     }
 
-    /** Neither knows this library. */
+    /** Classes of Spring and of the JDK cannot have the annotations of this library. */
     private static boolean isOfPlatform(Class<?> type) {
         String name = type.getName();
-        return isOfSpring(name) || name.startsWith("java.");
-    }
-
-    /** Its samples are applications, and often the first that somebody tries a library with. */
-    static boolean isOfSpring(String className) {
-        return className.startsWith("org.springframework.") && !className.startsWith("org.springframework.samples.");
+        return ClassCoverage.isOfSpring(name) || name.startsWith("java.");
     }
 }

@@ -1,5 +1,8 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.checks.CandidateMethod;
+import io.omnipaxos.internal.checks.Guard;
+import io.omnipaxos.internal.checks.RunOnceRefusal;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.once.Attempt;
 import io.omnipaxos.internal.once.RunOnceRunner;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.guard;
 
+import io.omnipaxos.internal.checks.CandidateMethod;
 import io.omnipaxos.internal.once.RunOnceRunner;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.RunOnce;

@@ -1,6 +1,6 @@
 /**
- * How {@link io.omnipaxos.spring.LeaderOnly} and {@link io.omnipaxos.spring.Exclusive} work: which methods they cover and what
- * is refused about them, the advice that asks for admission or a lock, and the check at start-up that every covered method has that advice.
+ * The advice that admits a {@link io.omnipaxos.spring.LeaderOnly} call or locks an {@link io.omnipaxos.spring.Exclusive} one, and the beans
+ * that install it.
  */
 @NullMarked
 package io.omnipaxos.spring.guard;

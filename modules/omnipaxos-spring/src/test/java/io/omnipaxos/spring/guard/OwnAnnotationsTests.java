@@ -2,6 +2,7 @@ package io.omnipaxos.spring.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.checks.ClassCoverage;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
 import java.lang.annotation.Retention;
@@ -41,7 +42,7 @@ class OwnAnnotationsTests {
         "org.example.springframework.Job, false",
     })
     void theSamplesOfSpringAreApplications(String className, boolean ofSpring) {
-        assertThat(OwnAnnotations.isOfSpring(className)).isEqualTo(ofSpring);
+        assertThat(ClassCoverage.isOfSpring(className)).isEqualTo(ofSpring);
     }
 
     static class OnMethod {

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.reflection.ListenerMethods;
@@ -34,7 +34,7 @@ import org.springframework.util.ClassUtils;
  *
  * @param type the class of the bean, which may have inherited the method
  */
-record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotations) {
+public record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotations) {
 
     private static final String CONTROLLER = "org.springframework.stereotype.Controller";
 
@@ -55,7 +55,7 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
     private static final String QUARTZ_JOB = "org.quartz.Job";
     private static final String QUARTZ_CONTEXT = "org.quartz.JobExecutionContext";
 
-    CandidateMethod(Class<?> type, Method method) {
+    public CandidateMethod(Class<?> type, Method method) {
         this(type, method, MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY));
     }
 
@@ -90,7 +90,7 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
                 || ((isListener() || isPolled()) && !method.getReturnType().isPrimitive());
     }
 
-    boolean returnsOptional() {
+    public boolean returnsOptional() {
         return method.getReturnType() == Optional.class;
     }
 
@@ -183,7 +183,7 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
         return new MethodParameter(method, -1).getParameterType() == void.class;
     }
 
-    Execution execution() {
+    public Execution execution() {
         return Execution.of(type, method);
     }
 
@@ -219,13 +219,13 @@ record CandidateMethod(Class<?> type, Method method, MergedAnnotations annotatio
     }
 
     /** As a person would find it in the code. */
-    String description() {
+    public String description() {
         Stream<String> parameters = Arrays.stream(method.getParameterTypes()).map(Class::getSimpleName);
         return owner().getName() + "." + method.getName() + parameters.collect(Collectors.joining(", ", "(", ")"));
     }
 
     /** The class of the bean; for a proxy of interfaces the one that has the method. */
-    Class<?> owner() {
+    public Class<?> owner() {
         return Proxy.isProxyClass(type)
                 ? ClassUtils.getInterfaceMethodIfPossible(method, type).getDeclaringClass()
                 : type;

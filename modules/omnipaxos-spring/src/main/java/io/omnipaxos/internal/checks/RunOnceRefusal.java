@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.spring.Exclusive;
@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.util.ReflectionUtils;
 
 /** Finds run-once methods that would run on every node, or be recorded without having run. */
-final class RunOnceRefusal {
+public final class RunOnceRefusal {
 
     private static final String USE_TASKS = "wrap the work in RunOnceTasks.run(id, waitFor, task)";
 
@@ -28,7 +28,7 @@ final class RunOnceRefusal {
     private RunOnceRefusal() {}
 
     /** Returns the first fault of a method. */
-    static Optional<StartupFault> of(CandidateMethod candidate, boolean leaderOnly) {
+    public static Optional<StartupFault> of(CandidateMethod candidate, boolean leaderOnly) {
         if (candidate.is(Bean.class)) {
             return fault(
                     candidate,
@@ -67,12 +67,12 @@ final class RunOnceRefusal {
                 || (DisposableBean.class.isAssignableFrom(candidate.type()) && isNamed(candidate, Set.of("destroy")));
     }
 
-    static boolean isNamed(CandidateMethod candidate, Set<String> names) {
+    public static boolean isNamed(CandidateMethod candidate, Set<String> names) {
         return candidate.method().getParameterCount() == 0
                 && names.contains(candidate.method().getName());
     }
 
-    static StartupFault calledWithoutProxy(CandidateMethod candidate) {
+    public static StartupFault calledWithoutProxy(CandidateMethod candidate) {
         return fault(
                         candidate,
                         "initializes or destroys its bean, so Spring calls it without a proxy, on every node",

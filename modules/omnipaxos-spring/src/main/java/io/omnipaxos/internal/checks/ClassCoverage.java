@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.spring.OnLeaderChanged;
 import io.omnipaxos.spring.OnLeaderElected;
@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Which methods {@code @LeaderOnly} on a class covers: the work, and not what sets up a node or asks for its state. */
-final class ClassCoverage {
+public final class ClassCoverage {
 
     private static final List<String> NEVER_COVERED_BY_CLASS = List.of(
             OnLeaderElected.class.getName(),
@@ -89,6 +89,11 @@ final class ClassCoverage {
     }
 
     private static boolean isOfSpring(Class<?> type) {
-        return OwnAnnotations.isOfSpring(type.getName());
+        return isOfSpring(type.getName());
+    }
+
+    /** Returns whether a class belongs to Spring itself. Spring's sample projects count as applications. */
+    public static boolean isOfSpring(String className) {
+        return className.startsWith("org.springframework.") && !className.startsWith("org.springframework.samples.");
     }
 }

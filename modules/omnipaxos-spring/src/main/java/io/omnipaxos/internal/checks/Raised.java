@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import java.util.List;
 import java.util.stream.Stream;

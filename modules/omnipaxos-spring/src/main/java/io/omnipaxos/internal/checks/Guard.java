@@ -1,19 +1,19 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 /** The annotations that guard methods, as messages refer to them. */
-enum Guard {
+public enum Guard {
     LEADER_ONLY("@LeaderOnly", "leader-only", "on every node", "Leadership.run(token -> ...)"),
     EXCLUSIVE("@Exclusive", "exclusive", "without its lock", "a lock of FencedLocks"),
     RUN_ONCE("@RunOnce", "run-once", "at every call", "RunOnceTasks.run(id, waitFor, task)");
 
-    final String annotation;
-    final String adjective;
+    public final String annotation;
+    public final String adjective;
 
     /** How a method runs that the guard does not see. */
-    final String bypassed;
+    public final String bypassed;
 
     /** What does the same without a proxy. */
-    final String alternative;
+    public final String alternative;
 
     Guard(String annotation, String adjective, String bypassed, String alternative) {
         this.annotation = annotation;

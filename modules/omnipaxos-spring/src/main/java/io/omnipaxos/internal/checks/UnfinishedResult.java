@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
 import java.lang.reflect.Method;

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.guard.CallFencing;
@@ -32,7 +32,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** Finds the {@link WhileLeader} declarations that cannot work. */
-final class TaskChecks {
+public final class TaskChecks {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(WhileLeader.class);
 
@@ -44,13 +44,13 @@ final class TaskChecks {
     private final ConfigurableListableBeanFactory beans;
     private final @Nullable DeclaredTransactions transactions;
 
-    TaskChecks(ConfigurableListableBeanFactory beans) {
+    public TaskChecks(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
         this.transactions = TRANSACTIONS_PRESENT ? new DeclaredTransactions(beans) : null;
     }
 
     /** @param proxied whether the bean has a proxy, as opposed to woven aspects */
-    List<StartupFault> faults(Class<?> type, boolean proxied) {
+    public List<StartupFault> faults(Class<?> type, boolean proxied) {
         List<StartupFault> faults = new ArrayList<>();
         for (Method method : methods(type, each -> each.is(WhileLeader.class))) {
             CandidateMethod task = new CandidateMethod(type, method);

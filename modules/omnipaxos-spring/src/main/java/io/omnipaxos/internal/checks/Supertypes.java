@@ -1,15 +1,15 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** What a type is. */
-final class Supertypes {
+public final class Supertypes {
 
     private Supertypes() {}
 
     /** The type, its superclasses, and all their interfaces with those that these extend. */
-    static Set<Class<?>> of(Class<?> type) {
+    public static Set<Class<?>> of(Class<?> type) {
         Set<Class<?>> found = new LinkedHashSet<>();
         add(type, found);
         return found;

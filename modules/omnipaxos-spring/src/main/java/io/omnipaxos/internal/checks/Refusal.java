@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.spring.Exclusive;
@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.KotlinDetector;
 
 /** What cannot work about a guarded method, in words: the first fault of each method. */
-final class Refusal {
+public final class Refusal {
 
     private static final String OPEN_IN_KOTLIN =
             "Declare the class and its annotated functions open, or apply the kotlin-spring compiler plugin and annotate the class with @Component";
@@ -23,12 +23,12 @@ final class Refusal {
         this.candidate = candidate;
     }
 
-    static Optional<StartupFault> of(CandidateMethod candidate, Otherwise otherwise) {
+    public static Optional<StartupFault> of(CandidateMethod candidate, Otherwise otherwise) {
         Refusal refusal = new Refusal(Guard.LEADER_ONLY, candidate);
         return refusal.unguardable().or(() -> refusal.unanswerable(otherwise));
     }
 
-    static Optional<StartupFault> of(CandidateMethod candidate, Exclusive.Otherwise otherwise) {
+    public static Optional<StartupFault> of(CandidateMethod candidate, Exclusive.Otherwise otherwise) {
         Refusal refusal = new Refusal(Guard.EXCLUSIVE, candidate);
         return refusal.unguardable()
                 .or(() -> otherwise == Exclusive.Otherwise.SKIP ? refusal.unskippable() : Optional.empty());
@@ -57,7 +57,7 @@ final class Refusal {
                 "Repeat the name on the method, or move the method to another class.");
     }
 
-    static StartupFault circularReference(Guard guard, String beanName, Class<?> type) {
+    public static StartupFault circularReference(Guard guard, String beanName, Class<?> type) {
         return new StartupFault(
                 "The bean '" + beanName + "' of " + type.getName()
                         + " has " + guard.annotation

@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.guard.CallFencing;
@@ -30,7 +30,7 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ReflectionUtils;
 
 /** The leader-only, exclusive and run-once methods of one class, and what cannot work about them. */
-final class GuardedMethods {
+public final class GuardedMethods {
 
     private static final GuardedMethods NONE = new GuardedMethods(Object.class);
 
@@ -51,7 +51,7 @@ final class GuardedMethods {
      * Looks at all methods of a class, inherited ones as well: who annotates a class expects that nothing on it runs
      * unguarded.
      */
-    static GuardedMethods of(Class<?> type) {
+    public static GuardedMethods of(Class<?> type) {
         GuardedMethods guarded = new GuardedMethods(type);
         Optional<Otherwise> ofType = declared(MergedAnnotations.from(type, SearchStrategy.TYPE_HIERARCHY));
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
@@ -158,13 +158,13 @@ final class GuardedMethods {
     }
 
     /** Returns the unresolved {@code name} attribute that applies to a method, or an empty string. */
-    String name(Method method) {
+    public String name(Method method) {
         LeaderOnlyMethod guarded = find(method);
         return guarded == null ? "" : guarded.name();
     }
 
     /** Declares the names of the methods, and returns what is wrong with them. */
-    List<StartupFault> declare(LeadershipNames resolver) {
+    public List<StartupFault> declare(LeadershipNames resolver) {
         List<StartupFault> invalid = new ArrayList<>();
         methods.forEach((method, guarded) -> {
             if (!guarded.name().isEmpty()) {
@@ -176,7 +176,7 @@ final class GuardedMethods {
     }
 
     /** Returns why methods cannot be fenced as they should. */
-    List<StartupFault> check(CallFencing fencing) {
+    public List<StartupFault> check(CallFencing fencing) {
         return Stream.of(methods.keySet(), exclusive.keySet(), runOnce.keySet())
                 .flatMap(Set::stream)
                 .flatMap(method ->
@@ -195,19 +195,19 @@ final class GuardedMethods {
                 : Optional.empty();
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return methods.isEmpty() && exclusive.isEmpty() && runOnce.isEmpty();
     }
 
     /** The annotation that messages about the whole class name. */
-    Guard guard() {
+    public Guard guard() {
         if (!methods.isEmpty() || isEmpty()) {
             return Guard.LEADER_ONLY;
         }
         return exclusive.isEmpty() ? Guard.RUN_ONCE : Guard.EXCLUSIVE;
     }
 
-    boolean has(Guard guard, Method method) {
+    public boolean has(Guard guard, Method method) {
         return switch (guard) {
             case LEADER_ONLY -> find(method) != null;
             case EXCLUSIVE -> exclusive(method) != null;
@@ -215,49 +215,44 @@ final class GuardedMethods {
         };
     }
 
-    @Nullable
-    CandidateMethod runOnce(Method method) {
+    public @Nullable CandidateMethod runOnce(Method method) {
         return runOnce.isEmpty() ? null : runOnce.get(AopUtils.getMostSpecificMethod(method, type));
     }
 
-    Collection<CandidateMethod> runOnce() {
+    public Collection<CandidateMethod> runOnce() {
         return runOnce.values();
     }
 
-    @Nullable
-    CandidateMethod exclusive(Method method) {
+    public @Nullable CandidateMethod exclusive(Method method) {
         return exclusive.isEmpty() ? null : exclusive.get(AopUtils.getMostSpecificMethod(method, type));
     }
 
-    Collection<Method> leaderOnly() {
+    public Collection<Method> leaderOnly() {
         return methods.keySet();
     }
 
-    Collection<CandidateMethod> exclusive() {
+    public Collection<CandidateMethod> exclusive() {
         return exclusive.values();
     }
 
     /** What happens elsewhere to a call of this method, null if it is not leader-only. */
-    @Nullable
-    Otherwise otherwise(Method method, @Nullable Object... arguments) {
+    public @Nullable Otherwise otherwise(Method method, @Nullable Object... arguments) {
         LeaderOnlyMethod guarded = find(method);
         return guarded == null ? null : guarded.otherwiseFor(arguments);
     }
 
-    boolean returnsPublishers() {
+    public boolean returnsPublishers() {
         return methods.values().stream().anyMatch(guarded -> guarded.execution().isPublisher())
                 || exclusive().stream().anyMatch(method -> method.execution().isPublisher());
     }
 
     /** Returns null if the method is not leader-only. */
-    @Nullable
-    LeaderOnlyMethod find(Method method) {
+    public @Nullable LeaderOnlyMethod find(Method method) {
         return methods.isEmpty() ? null : methods.get(AopUtils.getMostSpecificMethod(method, type));
     }
 
     /** A method whose calls are to be routed to the leader, as a person would find it; null if there is none. */
-    @Nullable
-    String routed() {
+    public @Nullable String routed() {
         return methods.entrySet().stream()
                 .filter(entry -> isRouted(entry.getValue().otherwise()))
                 .map(entry -> new CandidateMethod(type, entry.getKey()).description())
@@ -265,12 +260,12 @@ final class GuardedMethods {
                 .orElse(null);
     }
 
-    boolean hasMessageListeners() {
+    public boolean hasMessageListeners() {
         return methods.keySet().stream().anyMatch(method -> new CandidateMethod(type, method).isMessageListener());
     }
 
     /** See {@link SelfCalls#of}; not for proxies, whose methods have no code of the application. */
-    Map<String, String> selfCalls(Guard guard) {
+    public Map<String, String> selfCalls(Guard guard) {
         Set<String> guarded = (guard == Guard.LEADER_ONLY ? methods : exclusive)
                 .keySet().stream().map(SelfCalls::key).collect(Collectors.toSet());
         return guarded.isEmpty() || type.isInterface() || Proxy.isProxyClass(type)
@@ -279,11 +274,11 @@ final class GuardedMethods {
     }
 
     /** What works, but hardly as it was meant. */
-    List<String> warnings() {
+    public List<String> warnings() {
         return warnings;
     }
 
-    List<StartupFault> faults() {
+    public List<StartupFault> faults() {
         return faults;
     }
 }

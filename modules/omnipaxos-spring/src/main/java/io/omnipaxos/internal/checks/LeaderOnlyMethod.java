@@ -1,4 +1,4 @@
-package io.omnipaxos.spring.guard;
+package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param handler whether it handles requests or messages, or is a Quartz job
  * @param skippedForTimers whether a skip was only derived from its timers, so that no other caller expects it
  */
-record LeaderOnlyMethod(
+public record LeaderOnlyMethod(
         String name,
         Otherwise otherwise,
         boolean begunByNode,
@@ -27,7 +27,7 @@ record LeaderOnlyMethod(
         Execution execution) {
 
     /** Returns what happens to a call with these arguments on a follower, never {@link Otherwise#AUTO}. */
-    Otherwise otherwiseFor(@Nullable Object... arguments) {
+    public Otherwise otherwiseFor(@Nullable Object... arguments) {
         if (otherwise != Otherwise.AUTO) {
             return otherwise;
         }
