@@ -266,7 +266,7 @@ class BundleTests {
 
     @Test
     void nodesReportTheReleaseVersion() throws IOException {
-        assertThat(text(file("omnipaxos-protocol", ".jar"), "io/omnipaxos/internal/version/version.txt"))
+        assertThat(text(file("omnipaxos-protocol", ".jar"), "io/omnipaxos/internal/directory/version.txt"))
                 .isEqualToIgnoringNewLines(VERSION);
     }
 

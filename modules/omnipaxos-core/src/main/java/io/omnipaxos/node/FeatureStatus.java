@@ -1,7 +1,7 @@
 package io.omnipaxos.node;
 
 import io.omnipaxos.apply.Services;
-import io.omnipaxos.internal.version.LibraryVersion;
+import io.omnipaxos.internal.directory.LibraryVersion;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

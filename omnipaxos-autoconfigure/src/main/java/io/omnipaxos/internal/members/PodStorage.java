@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.members;
 
 import io.omnipaxos.effect.Membership;
-import io.omnipaxos.internal.storage.NodeFiles;
+import io.omnipaxos.internal.embedded.NodeFiles;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.binding.StorageDirectory;

@@ -2,8 +2,8 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Placement;
+import io.omnipaxos.internal.embedded.NodeFiles;
 import io.omnipaxos.internal.runtime.NodeOptions;
-import io.omnipaxos.internal.storage.NodeFiles;
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.message.MessageLimits;
 import io.omnipaxos.node.BootstrapSettings;

@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.internal.failback.Failback;
 import io.omnipaxos.internal.jdbc.ExhaustedPools;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.node.Failback;
 import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;

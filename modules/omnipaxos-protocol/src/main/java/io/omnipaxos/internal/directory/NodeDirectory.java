@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.directory;
 
-import io.omnipaxos.internal.version.LibraryVersion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.overview;
 
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.LockStatus;
-import io.omnipaxos.internal.scan.CachedScan;
+import io.omnipaxos.internal.observation.CachedScan;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Instant;

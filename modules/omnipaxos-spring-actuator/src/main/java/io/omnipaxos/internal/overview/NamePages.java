@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.overview;
 
+import io.omnipaxos.internal.observation.CachedScan;
 import io.omnipaxos.internal.overview.Problem.Kind;
 import io.omnipaxos.internal.overview.Problem.Severity;
-import io.omnipaxos.internal.scan.CachedScan;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.omnipaxos.internal.overview;
 
+import io.omnipaxos.internal.observation.CachedScan;
 import io.omnipaxos.internal.once.RunOnceRecord;
 import io.omnipaxos.internal.once.RunOnceRecords;
 import io.omnipaxos.internal.overview.Problem.Kind;
 import io.omnipaxos.internal.overview.Problem.Severity;
-import io.omnipaxos.internal.scan.CachedScan;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

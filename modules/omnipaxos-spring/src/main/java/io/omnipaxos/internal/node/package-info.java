@@ -1,5 +1,5 @@
 /**
- * What the node and its stand-in of the test kit need to be available for as long as the beans that use them.
+ * The node within an application context: when it starts and ends, and when it returns the leadership to a preferred node.
  */
 @NullMarked
 package io.omnipaxos.internal.node;

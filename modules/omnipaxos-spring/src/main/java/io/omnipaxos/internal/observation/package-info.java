@@ -1,5 +1,5 @@
 /**
- * Observes the calls of exclusive methods, with or without Micrometer.
+ * Support for monitoring: observes exclusive calls, with or without Micrometer, and caches slow scans for reports.
  */
 @NullMarked
 package io.omnipaxos.internal.observation;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.once;
 
-import io.omnipaxos.internal.text.Escapes;
+import io.omnipaxos.internal.prose.Escapes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

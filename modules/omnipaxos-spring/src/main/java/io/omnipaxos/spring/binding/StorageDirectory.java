@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.binding;
 
-import io.omnipaxos.internal.storage.NodeFiles;
+import io.omnipaxos.internal.embedded.NodeFiles;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.node;
 
 import io.omnipaxos.internal.node.AdditionalCheck;
+import io.omnipaxos.internal.prose.Escapes;
 import io.omnipaxos.internal.tenure.LeadershipView;
-import io.omnipaxos.internal.text.Escapes;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.node.StepAsidePolicy.Check;
 import io.omnipaxos.spring.node.StepAsidePolicy.Decision;

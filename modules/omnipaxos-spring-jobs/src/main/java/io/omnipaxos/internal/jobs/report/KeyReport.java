@@ -10,7 +10,7 @@ import io.omnipaxos.internal.jobs.report.Problems.Kind;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.internal.scan.CachedScan;
+import io.omnipaxos.internal.observation.CachedScan;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.spring.scheduling.FailureCause;
 import io.omnipaxos.spring.scheduling.JobProblem;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.runtime;
 
-import io.omnipaxos.internal.text.Escapes;
+import io.omnipaxos.internal.prose.Escapes;
 
 /** Makes keys fit for the log and for records. */
 public final class KeyText {

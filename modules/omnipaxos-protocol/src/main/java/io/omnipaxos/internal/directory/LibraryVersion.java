@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.version;
+package io.omnipaxos.internal.directory;
 
 import java.io.IOException;
 import java.io.InputStream;

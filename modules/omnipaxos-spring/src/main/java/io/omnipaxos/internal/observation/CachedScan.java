@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.scan;
+package io.omnipaxos.internal.observation;
 
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import java.util.concurrent.Semaphore;

@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.failback;
+package io.omnipaxos.internal.node;
 
 import io.omnipaxos.cluster.Ballot;
 import java.time.Duration;

@@ -1,8 +1,8 @@
-package io.omnipaxos.internal.failback;
+package io.omnipaxos.internal.node;
 
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.internal.failback.FailbackPolicy.Decision;
-import io.omnipaxos.internal.failback.FailbackPolicy.View;
+import io.omnipaxos.internal.node.FailbackPolicy.Decision;
+import io.omnipaxos.internal.node.FailbackPolicy.View;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.node.NodeSettings;

@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.storage;
+package io.omnipaxos.internal.embedded;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.failback;
+package io.omnipaxos.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

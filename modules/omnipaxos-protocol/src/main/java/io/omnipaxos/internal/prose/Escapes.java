@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.text;
+package io.omnipaxos.internal.prose;
 
 import java.util.function.IntPredicate;
 
