@@ -21,10 +21,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands proposed here whose outcome is open. A command that is in this node's own log needs only patience: that log is
- * the leader's, or is made the same as the leader's. One that is not there is proposed again once something shows that it
- * was lost: another leader, a refusal, a broken connection, a later command that arrived, or a long silence. The log applies
- * it once. Safe for use by any thread.
+ * The commands of this node whose outcome is not known yet. A command in this node's log is not proposed again, because that log is or
+ * becomes the leader's. Any other command is proposed again when it seems lost: after a change of leader, a refusal, a broken
+ * connection, the arrival of a later command, or a long silence. The log applies it only once. Thread-safe.
  */
 public final class PendingAppends {
 
@@ -40,15 +39,18 @@ public final class PendingAppends {
     private final long graceNanos;
     private final Executor answers;
 
-    /** By sequence, the oldest first. */
+    /** The open commands by their sequence numbers, the oldest first. */
     private final Map<Long, Pending> open = new LinkedHashMap<>();
-    /** The highest index at which one of them is in this node's log, or was. */
+    /** No open command has a higher index in this node's log, so a write above this index replaces none of them. */
     private long lastIndex;
-    /** How long it took lately from a proposal until the command was in this node's log. */
+    /** Estimates the time from a proposal to its arrival in this node's log. It rises at once, and falls by up to an eighth per sample. */
     private long roundTripNanos;
-    /** When one came into this node's log last. */
+    /** The time at which an open command last arrived in this node's log. */
     private long loggedAtNanos;
-    /** When the last one of those was proposed that came into the log after one proposal. */
+    /**
+     * The latest proposal time of any command that reached this node's log on its first attempt. It never falls. A command that was
+     * proposed earlier and is still missing has been overtaken, and is probably lost.
+     */
     private long overtakenNanos;
 
     private long openBytes;
@@ -60,16 +62,16 @@ public final class PendingAppends {
         private final CompletableFuture<Committed> future = new CompletableFuture<>();
         private final long deadlineNanos;
         private @Nullable Ballot proposedTo;
-        /** Whether that leader refused it, or the connection to it was broken since. */
+        /** Whether the last proposal was refused, or the connection to its leader has broken since. */
         private boolean doubtful;
 
         private long proposedAtNanos;
         private int proposals;
-        /** Where it is in this node's log, 0 if it is not. */
+        /** The command's index in this node's log, or 0 if it is not there. */
         private long index;
 
         private boolean queued = true;
-        /** Refused as there was no leader, and nowhere in a log for certain. */
+        /** Whether the command was refused for lack of a leader. If so, it is certainly in no log. */
         private boolean waitsForLeader;
 
         private final long leaderlessNanos;
@@ -80,7 +82,7 @@ public final class PendingAppends {
             this.deadlineNanos = deadlineNanos;
         }
 
-        /** Whether it waits for a leader, and is not being proposed either. */
+        /** Returns whether the command waits for a leader, and is not queued for another proposal. */
         boolean isLeaderless() {
             return waitsForLeader && !queued;
         }
@@ -97,9 +99,9 @@ public final class PendingAppends {
      * @param maxBytes how many bytes they may take together before more are refused
      * @param timeoutNanos after which a command without an outcome ends as unknown
      * @param resendNanos after which it is proposed again if something shows that it was lost
-     * @param silenceNanos after which it is proposed again in any case: longer than it takes to come into this node's log
-     * @param graceNanos for how long a command waits for a leader where there is none: a planned change takes less
-     * @param answers completes futures: what the application does next must not run on the node's own threads
+     * @param silenceNanos after which it is proposed again in any case; must exceed the usual time to reach this node's log
+     * @param graceNanos for how long a command waits for a leader if there is none; must exceed the time of a handover
+     * @param answers completes the futures, so that their dependent stages do not run on the node's own threads
      */
     PendingAppends(
             long pid,
@@ -122,7 +124,7 @@ public final class PendingAppends {
         this.answers = answers;
     }
 
-    /** A command that was registered, and how its proposer learns of its outcome. */
+    /** A registered command, and the future of its outcome. */
     public record Registered(Command command, CompletableFuture<Committed> future) {}
 
     /**
@@ -150,7 +152,7 @@ public final class PendingAppends {
     }
 
     /**
-     * The command is about to be handed to the replica, which follows this leader.
+     * Called before the command is passed to the replica, with the leader that the replica follows.
      *
      * @return false if its outcome is known already: then it must not be proposed
      */
@@ -167,11 +169,7 @@ public final class PendingAppends {
         return pending != null;
     }
 
-    /**
-     * The end of this node's log is being replaced.
-     *
-     * @param write what is not in it any more was cut off, and is proposed again
-     */
+    /** Called for each write to this node's log. A command that the write cuts off counts as missing again. */
     public synchronized void logged(LogWrite write, long nowNanos) {
         if (open.isEmpty()) {
             return;
@@ -192,7 +190,7 @@ public final class PendingAppends {
         }
     }
 
-    /** Only where it was proposed once is it known when the copy in the log was. */
+    /** Only a first attempt is timed, because it is unknown which of several attempts has arrived. */
     private void cameInto(Pending pending, long nowNanos) {
         loggedAtNanos = nowNanos;
         if (pending.proposals == 1) {
@@ -206,7 +204,7 @@ public final class PendingAppends {
         return open.isEmpty() ? 0 : open.keySet().iterator().next();
     }
 
-    /** What must be proposed again now. */
+    /** Returns the commands that must be proposed again now, and marks them as queued. */
     public synchronized List<Command> due(@Nullable Ballot leader, long nowNanos) {
         List<Command> due = new ArrayList<>();
         if (leader == null) {
@@ -227,15 +225,15 @@ public final class PendingAppends {
         }
         Ballot former = pending.proposedTo;
         if (former != null && !leader.equals(former)) {
-            // Who waits for it waits for the change of leader already.
+            // The change of leader has already delayed the caller, so the command is repeated at once.
             return true;
         }
-        // By a margin, as a network may change the order.
+        // The margin allows for messages that the network has reordered.
         boolean overtaken = pending.proposedAtNanos < overtakenNanos - roundTripNanos / 2;
         if (overtaken || pending.doubtful || former == null) {
             return nowNanos - pending.proposedAtNanos >= resendNanos;
         }
-        // Each time twice as long: what is slow must not become slower by what is proposed again.
+        // The wait doubles with each attempt, so that repetitions do not overload a slow cluster.
         long silence = Math.max(silenceNanos, 2 * roundTripNanos) << Math.min(pending.proposals - 1, MAX_DOUBLINGS);
         return nowNanos - Math.max(pending.proposedAtNanos, loggedAtNanos) >= silence;
     }
@@ -263,10 +261,8 @@ public final class PendingAppends {
     }
 
     /**
-     * Commands that are known to be decided, but of which nothing more will be known, end. Others are no longer in the log
-     * where the snapshot took its place.
-     *
-     * @param index the last one that the snapshot stands for
+     * Called when a snapshot has replaced the log up to an index. The commands that it covers end as unknown, because it has no results.
+     * Other commands up to that index count as missing again.
      */
     public void restored(Predicate<ProposalId> covered, long index) {
         for (Pending pending : take(each -> covered.test(each.command.id()))) {
@@ -283,7 +279,7 @@ public final class PendingAppends {
         }
     }
 
-    /** Nobody put the command into the log on account of its last proposal. */
+    /** Called when the last proposal of a command was refused. */
     public void refused(ProposalId id, boolean overloaded, boolean byOther, long nowNanos) {
         Pending refused;
         synchronized (this) {
@@ -292,12 +288,12 @@ public final class PendingAppends {
                 return;
             }
             if (byOther || pending.proposals > 1) {
-                // It may be in the log all the same: proposed again as soon as there is another leader.
+                // Another copy may have reached the log, so the command is repeated instead of failed.
                 pending.doubtful = true;
                 return;
             }
             if (!overloaded && nowNanos < pending.leaderlessNanos) {
-                // The same leader may be there again, with its lease: what it refused is not in its log.
+                // The command is in no log, so it starts afresh with any leader, even the one that refused it.
                 pending.proposedTo = null;
                 pending.waitsForLeader = true;
                 pending.proposals = 0;
@@ -315,7 +311,7 @@ public final class PendingAppends {
         }
     }
 
-    /** The connection to a node was broken: what was sent to it may be lost. */
+    /** Called after the connection to a node was broken, which may have lost the proposals sent to it. */
     public synchronized void reconnected(long to) {
         for (Pending pending : open.values()) {
             Ballot leader = pending.proposedTo;
@@ -329,7 +325,7 @@ public final class PendingAppends {
         return find(command.id()) != null;
     }
 
-    /** Ends what has waited too long, and returns whether there was any. */
+    /** Fails the commands that have waited too long, and returns whether there were any. */
     boolean expire(long nowNanos) {
         List<Pending> expired = take(each -> each.isOver(nowNanos));
         for (Pending pending : expired) {
@@ -345,7 +341,7 @@ public final class PendingAppends {
         return !expired.isEmpty();
     }
 
-    /** Ends everything; nothing is registered any more. */
+    /** Ends all open commands as unknown, and refuses new ones. */
     void close(String reason) {
         List<Pending> left;
         synchronized (this) {

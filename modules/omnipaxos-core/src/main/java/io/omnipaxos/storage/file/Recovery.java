@@ -11,9 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the segments of a directory, in whatever state a crash left them, to one from which the log goes on: reads all,
- * refuses damage, cuts off an unfinished write, and makes sure that what it found is durable before anybody relies on
- * it. What is not needed is not deleted yet, and names are durable only once the directory is forced.
+ * Makes the segments of a directory writable again after a crash. It reads them, rejects damage, truncates an unfinished write, and
+ * syncs what remains. It does not delete obsolete segments, and file names are durable only once the caller has synced the directory.
  */
 final class Recovery {
 
@@ -28,10 +27,10 @@ final class Recovery {
     }
 
     /**
-     * What was found, and where it goes on.
+     * The recovered state, and the place of the next write.
      *
-     * @param headers of all segments, rising; the log goes on in the last one
-     * @param position where in that one
+     * @param headers those of all segments in ascending order; the log continues in the last one
+     * @param position the offset of the next record in the last segment
      */
     record Recovered(
             DurableState state, SparseIndex index, List<SegmentHeader> headers, long position, long nextSequence) {
@@ -78,8 +77,8 @@ final class Recovery {
     }
 
     /**
-     * Segments are deleted oldest first, but a loss of power may bring back an older one than one that stays away. So
-     * only what follows the last gap counts; whether it may be all there is, {@link #checkBeginning} says.
+     * Returns the position after the last gap in the segment numbers. Segments are deleted oldest first, but a power failure can undo an
+     * earlier deletion and keep a later one. {@link #checkBeginning} verifies that nothing before the gap is needed.
      */
     private static int beginningOfLastRun(List<Long> numbers) {
         int beginning = numbers.size() - 1;
@@ -124,7 +123,7 @@ final class Recovery {
         return header;
     }
 
-    /** The oldest segments may be missing only if a snapshot stands for all that they held. */
+    /** The oldest segments may be missing only if a snapshot covers all their entries. */
     private void checkBeginning(SegmentHeader oldest, DurableState state) {
         boolean compacted = state.compactedIndex() > 0 && oldest.checkpoint().acceptedIndex() <= state.compactedIndex();
         if (oldest.number() > 1 && !compacted) {
@@ -136,7 +135,7 @@ final class Recovery {
         return Damage.missing(segments.pathOf(number), "the log is incomplete without it");
     }
 
-    /** Ends the newest segment behind its last whole record, and makes that durable. */
+    /** Truncates the newest segment after its last complete record, and syncs it. */
     private void settle(Replay replay, OpenFile file, ReadWindow window, Path path) throws IOException {
         long position = replay.position();
         boolean torn = !replay.sealed()
@@ -165,18 +164,17 @@ final class Recovery {
     }
 
     /**
-     * Writes the last record once more in its place. A process may have ended after it wrote the record and before, or
-     * because, the sync failed; then a reader still sees the record, the disk does not have it, and a sync alone need
-     * not write it, as the operating system may hold it for written.
+     * Writes the last record again, so that the next sync stores it. After a failed sync, the operating system may mark the cached pages
+     * as clean although the disk lacks them. The record is then readable, but another sync alone would not write it.
      */
     private void rewrite(OpenFile file, long position, int length) throws IOException {
         ByteBuffer record = ByteBuffer.allocate(length);
         file.read(record, position);
-        // Beyond the end of a file that was cut in the zeros after the record, the buffer holds zeros as well.
+        // If the file ends within the zeros that pad the record, the buffer supplies the missing zeros.
         file.write(record.clear(), position);
     }
 
-    /** A seal promises a next segment, prepared before it. Tells where in that one the log goes on. */
+    /** Publishes the next segment, which is always prepared before its predecessor is sealed. Returns the offset of its first record. */
     private long goOn(List<SegmentHeader> headers, Replay replay) throws IOException {
         long number = headers.get(headers.size() - 1).number() + 1;
         if (!segments.isPrepared(number)) {

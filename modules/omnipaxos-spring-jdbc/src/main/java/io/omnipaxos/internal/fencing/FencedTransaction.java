@@ -46,7 +46,7 @@ final class FencedTransaction {
     private OpenTransactions.@Nullable Entry abortable;
     private boolean isCommitting;
 
-    /** Exists only on a virtual thread. The thread of an abort reads it too. */
+    /** Cancels the running statement. It is set only on a virtual thread, and is also read by a thread that aborts the transaction. */
     private volatile @Nullable StatementCancellation cancellation;
 
     /** The grant whose method this transaction surrounds, once the method has returned its result. */
@@ -55,7 +55,7 @@ final class FencedTransaction {
     /** The slot that the commit frees. */
     private @Nullable HeldSlot freed;
 
-    /** Callbacks after the commit or rollback still see the transaction's resources. */
+    /** Set for good after the verification or before a rollback. The resources cannot show this, as they stay bound for callbacks. */
     private volatile boolean isEnding;
 
     FencedTransaction(ManagerListener manager, TransactionExecution execution) {
@@ -101,7 +101,7 @@ final class FencedTransaction {
         return isPendingIn(database) && verifies(grant);
     }
 
-    /** A read-only transaction may not verify its rows. */
+    /** Whether the commit verifies this lock. A read-only transaction does not count, because it can skip the verification. */
     boolean verifiesAtCommit(FencedLock lock) {
         return !execution.isReadOnly()
                 && fences.stream()
@@ -132,7 +132,10 @@ final class FencedTransaction {
         }
     }
 
-    /** A lazy proxy would take its connection from the pool earlier than the application needs it. */
+    /**
+     * Identifies the database session, so that its statements can be ended from outside. With a lazy proxy this is put off where possible,
+     * because it would take a connection from the pool before the application needs one.
+     */
     private void identifySessionInTime(boolean isJoined) {
         boolean isVirtual = VirtualThreads.isCurrent();
         if (fences.isEmpty()) {
@@ -146,13 +149,14 @@ final class FencedTransaction {
         if (isLazy && own == null && !database().needsTags() && !isVirtual) {
             return;
         }
-        // A join has connected the proxy. No hook sees the first statement of a JPA provider, so a run does not wait
-        // for it.
+        // The identification can wait for the first statement on a lazy connection, with two exceptions. A joined
+        // transaction already has its connection, because join() has used it. A job's run under JPA might never be
+        // identified, because the provider's statements can bypass the hook.
         boolean isRun = fences.stream().anyMatch(fence -> fence.grant().run != null);
         boolean canWait = isLazy && own == null && !(isRun && manager.defersWrites());
         if (!isJoined && (database().routesLate() || canWait)) {
             hooks().beforeNextStatement(() -> {
-                // Otherwise each of our statements would wait for an exhausted pool.
+                // Connects first, so that an exhausted pool causes one timeout, and not one per fencing statement.
                 connection().getMetaData();
                 identifySession(null);
             });
@@ -172,7 +176,7 @@ final class FencedTransaction {
                 cancellation = new StatementCancellation(Pools.physical(connection()), request);
             }
         } catch (SQLException closed) {
-            // The next statement reports it.
+            // The application's next statement reports the closed connection.
         }
     }
 
@@ -195,11 +199,11 @@ final class FencedTransaction {
                 database().sessionNames.add(rows(fences.get(0).grant()), marks, ofFirstStatement);
             }
         } catch (SQLException closed) {
-            // The next statement reports it.
+            // The application's next statement reports the closed connection.
         }
     }
 
-    /** Only then do the thread's synchronizations belong to this transaction, and not to one of another manager. */
+    /** Whether this is the thread's innermost transaction. Otherwise the thread's synchronizations belong to another manager's. */
     private boolean isInnermost() {
         List<FencedTransaction> open = ManagerListener.open();
         return open.indexOf(this) == open.size() - 1;
@@ -218,7 +222,7 @@ final class FencedTransaction {
                             rows(fences.get(0).grant()),
                             fences.stream().map(Fence::mark).toList());
         } catch (SQLException closed) {
-            // The next statement reports it.
+            // The application's next statement reports the closed connection.
         }
     }
 
@@ -314,8 +318,8 @@ final class FencedTransaction {
     }
 
     /**
-     * Runs after the raise, so no former holder can still store the time. A query within the transaction would take its snapshot, and
-     * possibly a gap lock, before the job's first statement.
+     * Looks up whether the run's scheduled time is already stored. The fence has been raised, so no former holder can still store it. This
+     * precedes the transaction, in which a query would take the snapshot, and possibly a gap lock, before the job's first statement.
      */
     private void lookUpTime(Grant grant) {
         JobRun run = grant.run;
@@ -339,7 +343,7 @@ final class FencedTransaction {
         }
     }
 
-    /** Returns its part in a run, if this is a writing transaction that began around the method of the grant's run. */
+    /** Returns this transaction's part in a run, if it is a writing transaction that began around the method of the grant's run. */
     @Nullable
     OwnTransaction ownOf(Grant grant) {
         return own != null && own.grant == grant ? own : null;
@@ -367,7 +371,7 @@ final class FencedTransaction {
         return Objects.requireNonNull(manager.database());
     }
 
-    /** Lets the method's own exception or result reach its caller, which a failure of the commit would replace. */
+    /** Rolls an incomplete run back, so that the caller gets the method's own exception or result instead of a failure of the commit. */
     void rollBackIfIncomplete() {
         if (own != null && own.isIncomplete()) {
             execution.setRollbackOnly();
@@ -393,8 +397,7 @@ final class FencedTransaction {
         }
         try {
             if (!execution.isReadOnly() && manager.defersWrites() && execution instanceof TransactionStatus status) {
-                // So that no application code and no wait for another lock lies between the verification and the
-                // commit.
+                // Flushes first, so that no application code or lock wait lies between verification and commit.
                 flush(status);
             }
             RuntimeException refusal = abortable == null ? null : abortable.refusal();
@@ -418,7 +421,7 @@ final class FencedTransaction {
         isCommitting = true;
     }
 
-    /** These statements are the application's, and may wait for its locks. */
+    /** Flushes the application's deferred writes. They may wait for locks, so the transaction can be aborted meanwhile. */
     private void flush(TransactionStatus status) {
         if (abortable != null) {
             abortable.resume();
@@ -474,7 +477,7 @@ final class FencedTransaction {
         }
     }
 
-    /** As with a mark, PostgreSQL's read-only transactions are not verified. */
+    /** Verifies a lock that is held in a slot, and frees the slot if this is the lock's last use. Skips read-only transactions. */
     private void verifySlot(JdbcRows rows, Grant grant, SlotFence fence, Mark mark) throws SQLException {
         if (execution.isReadOnly()) {
             return;
@@ -546,7 +549,7 @@ final class FencedTransaction {
         }
     }
 
-    /** The failed rollback of an aborted connection would hide the exception on which the caller relies. */
+    /** Throws the reason for an abort. Otherwise the caller would see only that the rollback of the closed connection failed. */
     private void explainAbort(Throwable failure) {
         for (Fence fence : fences) {
             if (fence.grant().stateOfTransaction(true) == LeaseState.ENDED) {

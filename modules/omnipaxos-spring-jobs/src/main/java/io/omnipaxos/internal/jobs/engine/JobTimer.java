@@ -19,13 +19,13 @@ final class JobTimer {
     enum Phase {
         /** Nothing is due. Next: REQUESTED, or READY if the thread of a withdrawn request arrives. */
         IDLE,
-        /** It waits in the queue, or for the scheduler. Next: AHEAD, READY, PLACED. */
+        /** A due run waits in the start queue, or for a thread of the scheduler. Next: AHEAD, READY, PLACED. */
         REQUESTED,
-        /** The same, but the run may be claimed now. Next: REQUESTED, READY, PLACED. */
+        /** The run still waits, but may be claimed before its thread arrives. Next: REQUESTED, READY, PLACED. */
         AHEAD,
         /** A thread waits for the claim. Next: PLACED. */
         READY,
-        /** It has its place in the queue, but no thread is on its way. Next: REQUESTED, READY. */
+        /** The timer keeps its place in the start queue, but no thread is on its way. Next: REQUESTED, READY. */
         PLACED
     }
 
@@ -49,7 +49,10 @@ final class JobTimer {
     /** Abandoned runs that still hold a thread of the scheduler. */
     private final List<ActiveRun> hung = new ArrayList<>();
 
-    /** Since when a run without a record is due that Spring's timer could not start itself. */
+    /**
+     * When Spring's timer last fired for a run without a record that could not start then, or NEVER if no such run is owed. At most one
+     * run is owed: a further firing only replaces this time.
+     */
     private long owedSince = Schedule.NEVER;
 
     private long vacatedAt = Schedule.LONG_AGO;
@@ -76,7 +79,7 @@ final class JobTimer {
         punctual = past.punctual;
     }
 
-    /** Returns false if it has a thread or a run, or has had one without a record. */
+    /** Copies the state for a dormant job. Returns false if the timer is active or cancelled, or has had a run without a record. */
     boolean save(DormantJob past) {
         past.timer = id;
         past.spec = spec;
@@ -100,7 +103,7 @@ final class JobTimer {
         return spec.schedule();
     }
 
-    /** Only for a job with an {@link ExternalLock}. */
+    /** Returns the attempts to take the job's {@link ExternalLock}, which the job must have. */
     LockAttempts attempts() {
         if (attempts == null) {
             attempts = new LockAttempts(step, id, schedule(), registeredAt);
@@ -141,7 +144,7 @@ final class JobTimer {
                 previousRuns);
     }
 
-    /** A run that ended in the future did so before the clock was set back. */
+    /** Returns until when the latest scheduled run occupied the timer. An end in the future is ignored: the clock was set back. */
     private long busyUntil(long now) {
         if (scheduledUntil == Schedule.NEVER) {
             return now;
@@ -159,7 +162,7 @@ final class JobTimer {
         return phase == Phase.REQUESTED || phase == Phase.AHEAD;
     }
 
-    /** Whether it needs every tick. */
+    /** Whether the timer has a thread, a place in the queue or a run to follow, and therefore needs every tick. */
     boolean isActive() {
         return phase == Phase.READY
                 || phase == Phase.PLACED
@@ -210,7 +213,7 @@ final class JobTimer {
         return readyThread;
     }
 
-    /** No thread waits for a claim that may not come soon. */
+    /** Returns a waiting thread to the scheduler and stops claiming ahead, because the next claim may not come soon. */
     void nothingClaimed() {
         if (phase == Phase.READY) {
             step.emit(new Effect.Decline(id, takeThread()));
@@ -235,7 +238,7 @@ final class JobTimer {
         }
     }
 
-    /** The claim is committed, but its thread has left or has not come yet. */
+    /** Keeps a run whose claim is committed, but whose thread has left or has not arrived yet. */
     void holdUnstarted(ActiveRun run, long now) {
         nothingClaimed();
         unstarted = run;
@@ -271,7 +274,7 @@ final class JobTimer {
 
     // Runs without a record
 
-    /** Returns false if a run was owed already. */
+    /** Notes that a run must start as soon as it can. Returns false if one was owed already. */
     boolean owe(long now) {
         boolean isFirst = owedSince == Schedule.NEVER;
         owedSince = now;
@@ -290,7 +293,7 @@ final class JobTimer {
         }
     }
 
-    /** Whether a run without a record can start. Spring's timer does not fire while an abandoned run holds it. */
+    /** Whether an owed run can start now. Runs are also owed while an abandoned run keeps Spring's timer from firing. */
     boolean isOwed(long now) {
         if (isOccupied() || cancelled) {
             return false;
@@ -308,7 +311,10 @@ final class JobTimer {
                 : !timerIsHeld || hasPassed(periodic, lastUnrecorded, now);
     }
 
-    /** Whether a run that Spring's timer has not started itself, or the fixed delay after it, keeps the timer from starting one. */
+    /**
+     * Whether a firing of Spring's timer must be skipped. Spring does not see runs on requested threads or work that outlasts its method,
+     * so it can fire during them, or within the fixed delay after a run on a requested thread.
+     */
     boolean yieldsToRequestedThread(long now) {
         return (isOccupied()
                         && (spec.awaitsWork()
@@ -367,7 +373,7 @@ final class JobTimer {
         }
     }
 
-    /** Follows a run into its current state. */
+    /** Called when a run changes. Frees the schedule for the next run, and adds a spare thread while an abandoned run holds one. */
     void changed(ActiveRun run, long now) {
         RunState state = run.state();
         if (!state.isOver()) {
