@@ -113,6 +113,6 @@ final class Fences {
     private static List<Long> numbers(Bound bound) {
         long assignment = bound.assignment().getAsLong();
         LockClaim lock = bound.lock();
-        return assignment < 0 && lock != null ? List.of(lock.knownToken(), assignment) : List.of(assignment);
+        return assignment < 0 && lock != null ? List.of(lock.token.known(), assignment) : List.of(assignment);
     }
 }

@@ -14,9 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,20 +22,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One request for a lock, until neither the log nor a slot has it. Except for the methods of
- * {@link FencedLock}, used under the monitor.
+ * {@link FencedLock}, it is used under the monitor. The numbered rules are on the manual's page on lock slots.
  */
 final class LockClaim implements GrantedLock, SessionBound {
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
-    /** As long as other work waits for a suspended lock. */
-    private static final Duration DRAW_LIMIT = Duration.ofSeconds(45);
-
-    /** Suffices for a log that is available, so that an interrupt alone does not cost the lock. */
-    private static final Duration INTERRUPTED_DRAW_LIMIT = Duration.ofMillis(500);
-
     final SessionLease session;
     final LockTable.Request request;
+    final VisibleToken token;
 
     /** The same for locks that may be nested: the requesting thread, or the owner of the lock that was bound to it. */
     final Object owner;
@@ -46,10 +39,10 @@ final class LockClaim implements GrantedLock, SessionBound {
     private final String key;
 
     private volatile State state = State.REQUESTED;
-    private volatile long token;
+    private volatile long grantToken;
     private volatile boolean lostWithSession;
 
-    /** Whether {@link #isHeld()} has returned false, or the token could not be drawn. */
+    /** Whether {@link #isHeld()} has returned false, or the token could not be drawn. The lock then never counts as held again. */
     private volatile boolean denied;
 
     private long keepUntilMillis;
@@ -57,10 +50,10 @@ final class LockClaim implements GrantedLock, SessionBound {
     /** The slot in which the lock was granted, or null if the log grants it. */
     private @Nullable SlotClaim slot;
 
-    /** The number with which it fences commands, once it is granted. */
+    /** The number that the commands under this lock carry as their fence, or 0 before the grant. */
     private long assignment;
 
-    /** Whether a command of this request was sent. */
+    /** Whether a command was sent for this request or its token. It is never reset, and the release then needs the log. */
     private boolean logged;
 
     /** The token under which the log keeps the key if the session ends. */
@@ -69,19 +62,9 @@ final class LockClaim implements GrantedLock, SessionBound {
     /** Exists while the request is in the log and not granted. */
     private @Nullable SlotWait slotWait;
 
-    /** Whether the token of the grant is above those of all earlier grants, for any key. */
-    private boolean inLogOrder;
-
-    /** The token that the application sees, or 0 until it is fixed. */
-    private volatile long visibleToken;
-
-    /** Exists from when that token is needed. */
-    private @Nullable CompletableFuture<Long> fixing;
-
-    private volatile boolean tokenWasRead;
-    private boolean drawFailed;
-
+    /** The call that waits for the grant. It is null in every state but REQUESTED. */
     private Locks.@Nullable Call call;
+
     private @Nullable Future<?> timer;
     private int timersCancelled;
     private @Nullable CompletableFuture<Boolean> released;
@@ -100,6 +83,7 @@ final class LockClaim implements GrantedLock, SessionBound {
         this.session = session;
         this.request = request;
         this.key = key;
+        this.token = new VisibleToken(this, locks);
     }
 
     void acquire(Locks.Call caller) {
@@ -158,7 +142,7 @@ final class LockClaim implements GrantedLock, SessionBound {
         return locks.monitor;
     }
 
-    /** The key's slot has another holder. */
+    /** Called when the key's slot has another holder. */
     void foundTaken() {
         Locks.Call caller = call;
         if (waits()) {
@@ -185,24 +169,19 @@ final class LockClaim implements GrantedLock, SessionBound {
 
     void granted(SlotClaim held, long slotToken) {
         slot = held;
-        grant(held.id, slotToken);
+        grant(held.id, slotToken, false);
     }
 
-    private void grant(long grantedAssignment, long grantedToken) {
+    private void grant(long grantedAssignment, long grantedToken, boolean inLogOrder) {
         Locks.Call caller = Objects.requireNonNull(call);
         call = null;
         cancelTimer();
         assignment = grantedAssignment;
-        token = grantedToken;
+        grantToken = grantedToken;
         lastLoggedToken = grantedToken;
         slotWait = null;
         changeTo(State.HELD);
-        if (locks.slots.isInUse()) {
-            locks.tokens.granted(this);
-        } else {
-            visibleToken = grantedToken;
-            tokenWasRead = true;
-        }
+        token.granted(inLogOrder);
         locks.finish(caller, this);
     }
 
@@ -248,10 +227,9 @@ final class LockClaim implements GrantedLock, SessionBound {
         SlotWait wait = slotWait;
         if (call != null && granted != 0 && wait != null) {
             if (!wait.isWithdrawing() && !wait.delays(call) && session.held() != null) {
-                inLogOrder = !wait.isOvertaken(granted);
-                grant(locks.table().assignment(key), granted);
+                grant(locks.table().assignment(key), granted, !wait.isOvertaken(granted));
             }
-        } else if (slot == null && state == State.HELD && granted != token) {
+        } else if (slot == null && state == State.HELD && granted != grantToken) {
             // Only a log that has lost entries takes a lock away from an open session.
             lostWithSession = true;
             abandon();
@@ -268,14 +246,14 @@ final class LockClaim implements GrantedLock, SessionBound {
             locks.tokens.beforeLoss(this);
             abandon();
             String event = "Node " + session.attachment.label(session.attachment.node.pid()) + " lost lock "
-                    + Locks.quoted(key) + " with token " + knownToken()
+                    + Locks.quoted(key) + " with token " + token.known()
                     + ": an operator released it. Work that still runs under it is no longer exclusive";
             LOG.warn("{}", event);
             session.attachment.log.lockReleasedByForce(event);
         }
     }
 
-    /** The log has granted it to a request that has no caller any more. */
+    /** Called when the log has granted the lock to a request that has no caller any more. */
     void releaseUnwanted() {
         logged = true;
         abandon();
@@ -322,7 +300,7 @@ final class LockClaim implements GrantedLock, SessionBound {
         });
     }
 
-    /** Its slot is free. */
+    /** Called when the lock's slot has been freed. */
     void released() {
         locks.polling.changed(key);
         answerRelease(true);
@@ -405,7 +383,7 @@ final class LockClaim implements GrantedLock, SessionBound {
     }
 
     private SessionCommand record(SlotClaim held, boolean release) {
-        return record(held, knownToken(), release);
+        return record(held, token.known(), release);
     }
 
     private SessionCommand record(SlotClaim held, long recordedToken, boolean release) {
@@ -425,7 +403,7 @@ final class LockClaim implements GrantedLock, SessionBound {
     /** The log learns of a lock in a slot just before the first command that it fences (rule 5). */
     long assignmentForCommand() {
         synchronized (locks.monitor) {
-            CompletableFuture<?> unused = enterInLog(knownToken());
+            CompletableFuture<?> unused = enterInLog(token.known());
             return assignment;
         }
     }
@@ -436,69 +414,21 @@ final class LockClaim implements GrantedLock, SessionBound {
                 : CompletableFuture.completedFuture(null);
     }
 
-    boolean isInLogOrder() {
-        return inLogOrder;
-    }
-
-    /** Returns false if the visible token is fixed, or about to be. */
-    boolean beginFixing() {
-        boolean begins = fixing == null && visibleToken == 0;
-        fixing = begins ? new CompletableFuture<>() : fixing;
-        return begins;
-    }
-
     /** Returns whether a token can still be drawn. If so, the release will follow the draw in the log. */
     boolean continuesDrawing() {
         if (denied || (slot != null && !slot.isHeld())) {
-            fixToken(token);
+            token.fix(grantToken);
         }
-        logged |= visibleToken == 0;
-        return visibleToken == 0;
+        logged |= !token.isFixed();
+        return !token.isFixed();
     }
 
-    /** The token of the grant may be below those of other keys, so the lock ends once the application reads it. */
-    void giveUpDrawing() {
-        if (visibleToken == 0) {
-            drawFailed = true;
-            denyIfUnordered();
-            fixToken(token);
-        }
-    }
-
-    private void denyIfUnordered() {
-        if (drawFailed && tokenWasRead && state == State.HELD) {
+    /** Called when the application has asked for a token that could not be drawn. */
+    void lostWithoutToken() {
+        if (state == State.HELD) {
             denied = true;
             LOG.warn("Lock {} is lost, because the log was not available to issue its token", Locks.quoted(key));
         }
-    }
-
-    /** Returns false if the visible token was fixed before. */
-    boolean fixToken(long fixed) {
-        if (visibleToken != 0) {
-            return false;
-        }
-        visibleToken = fixed;
-        if (fixing != null) {
-            fixing.complete(fixed);
-        }
-        return true;
-    }
-
-    /** As {@link #fencingToken()}, without blocking. The future is completed under the monitor. */
-    CompletableFuture<Long> readToken() {
-        synchronized (locks.monitor) {
-            if (!tokenWasRead) {
-                tokenWasRead = true;
-                denyIfUnordered();
-                locks.tokens.read(this);
-            }
-            return fixing == null ? CompletableFuture.completedFuture(visibleToken) : fixing.copy();
-        }
-    }
-
-    /** Returns the visible token, or that of the grant until it is fixed. Thread-safe. */
-    long knownToken() {
-        return visibleToken == 0 ? token : visibleToken;
     }
 
     /** The task does not run if the timer is replaced or the state changes. */
@@ -527,55 +457,22 @@ final class LockClaim implements GrantedLock, SessionBound {
 
     @Override
     public long grantToken() {
-        return token;
+        return grantToken;
     }
 
     @Override
     public CompletableFuture<?> prepareToken() {
-        if (visibleToken != 0) {
-            return CompletableFuture.completedFuture(true);
-        }
-        synchronized (locks.monitor) {
-            locks.tokens.prepare(this);
-            if (fixing == null || fixing.isDone()) {
-                return CompletableFuture.completedFuture(true);
-            }
-            Future<?> limit = session.attachment.later(DRAW_LIMIT, this::giveUpDrawing);
-            return fixing.thenRunAsync(() -> limit.cancel(false), session.attachment.pool());
-        }
+        return token.prepare();
     }
 
     @Override
     public boolean wasTokenRead() {
-        return tokenWasRead;
+        return token.wasRead();
     }
 
     @Override
     public long fencingToken() {
-        return tokenWasRead && visibleToken != 0 ? visibleToken : awaitToken(INTERRUPTED_DRAW_LIMIT);
-    }
-
-    /** Both limits count from the start of the call. Preserves an interrupt. */
-    long awaitToken(Duration interruptedLimit) {
-        long start = System.nanoTime();
-        CountDownLatch fixed = new CountDownLatch(1);
-        CompletableFuture<Void> unused = readToken().thenRun(fixed::countDown);
-        boolean interrupted = false;
-        for (long left = DRAW_LIMIT.toNanos(); left > 0 && fixed.getCount() > 0; ) {
-            try {
-                boolean unusedResult = fixed.await(left, TimeUnit.NANOSECONDS);
-            } catch (InterruptedException stop) {
-                interrupted = true;
-            }
-            left = (interrupted ? interruptedLimit : DRAW_LIMIT).toNanos() - (System.nanoTime() - start);
-        }
-        synchronized (locks.monitor) {
-            giveUpDrawing();
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        return visibleToken;
+        return token.await();
     }
 
     @Override
@@ -672,6 +569,6 @@ final class LockClaim implements GrantedLock, SessionBound {
 
     @Override
     public String toString() {
-        return "Lock '" + key + "' with token " + knownToken();
+        return "Lock '" + key + "' with token " + token.known();
     }
 }

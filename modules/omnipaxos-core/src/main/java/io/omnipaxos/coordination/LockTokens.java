@@ -71,7 +71,7 @@ final class LockTokens {
 
     /** A later token would be above that of the lock's successor. */
     void ended(LockClaim lock) {
-        if (lock.fixToken(lock.grantToken()) && !readGroups.isEmpty()) {
+        if (lock.token.fix(lock.grantToken()) && !readGroups.isEmpty()) {
             newGroups = 0;
             readGroups.computeIfPresent(groupOf(lock.key()), (group, left) -> left == 1 ? null : left - 1);
         }
@@ -105,7 +105,7 @@ final class LockTokens {
         later.forEach(this::prepare);
         if (!later.isEmpty() || !drawn.isEmpty()) {
             // Its slot is then freed only after the draws.
-            CompletableFuture<?> unused = lock.enterInLog(lock.knownToken());
+            CompletableFuture<?> unused = lock.enterInLog(lock.token.known());
         }
         repeatable.replaceAll((other, repeats) -> repeats && other.request.number() <= lock.request.number());
     }
@@ -122,11 +122,11 @@ final class LockTokens {
     private void fix(List<LockClaim> nested) {
         List<LockClaim> toDraw = new ArrayList<>();
         for (LockClaim lock : nested) {
-            if (!lock.beginFixing()) {
+            if (!lock.token.beginFixing()) {
                 continue;
             }
-            if (toDraw.isEmpty() && lock.isInLogOrder()) {
-                lock.fixToken(lock.grantToken());
+            if (toDraw.isEmpty() && lock.token.isInLogOrder()) {
+                lock.token.fix(lock.grantToken());
             } else {
                 toDraw.add(lock);
             }
@@ -173,7 +173,7 @@ final class LockTokens {
             Future<?> unused = attachment.later(REPEAT_AFTER, () -> {
                 tokens.keySet().stream()
                         .filter(lock -> !repeatable.getOrDefault(lock, false))
-                        .forEach(LockClaim::giveUpDrawing);
+                        .forEach(lock -> lock.token.giveUp());
                 draw(List.copyOf(tokens.keySet()));
             });
         };
@@ -185,7 +185,7 @@ final class LockTokens {
         tokens.forEach((lock, token) -> records.add(lock.enterInLog(token)));
         attachment.after(allOf(records), failure -> {
             if (tokens.keySet().stream().allMatch(lock -> !lock.isOpen() || lock.loggedToken() != 0)) {
-                tokens.forEach(LockClaim::fixToken);
+                tokens.forEach((lock, token) -> lock.token.fix(token));
                 tokens.keySet().forEach(repeatable::remove);
             } else {
                 repeat.run();

@@ -172,7 +172,7 @@ final class SlotLocks {
     @Nullable
     SlotClaim claimOf(String key, long token) {
         SlotClaim claim = granted.get(key);
-        return claim != null && (claim.lock.grantToken() == token || claim.lock.knownToken() == token) ? claim : null;
+        return claim != null && (claim.lock.grantToken() == token || claim.lock.token.known() == token) ? claim : null;
     }
 
     /** Returns whether a request of this process in the log has yet to see the key's slot. */

@@ -10,16 +10,16 @@ public final class VisibleTokens {
     private VisibleTokens() {}
 
     public static CompletableFuture<Long> read(FencedLock lock) {
-        return ((LockClaim) lock).readToken();
+        return ((LockClaim) lock).token.read();
     }
 
     /** Blocks like {@link FencedLock#fencingToken()}, with a limit after an interrupt that no test reaches. */
     public static long await(FencedLock lock) {
-        return ((LockClaim) lock).awaitToken(Duration.ofHours(1));
+        return ((LockClaim) lock).token.await(Duration.ofHours(1));
     }
 
     /** Returns the token that a read would return, or that of the grant if none is fixed. */
     public static long known(FencedLock lock) {
-        return ((LockClaim) lock).knownToken();
+        return ((LockClaim) lock).token.known();
     }
 }

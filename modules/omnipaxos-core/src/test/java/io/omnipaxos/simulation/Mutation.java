@@ -395,7 +395,7 @@ enum Mutation {
             "coordination/SlotWait", "token != 0 || locks.table().isWaiting(lock.key(), lock.request)", "true"),
     SLOT_USED_BEFORE_THE_SWITCH("coordination/SlotLocks", "if (!isInUse()\n", "if (port == null\n"),
     SLOT_LOCK_NOT_RECORDED_BEFORE_A_COMMAND(
-            "coordination/LockClaim", "CompletableFuture<?> unused = enterInLog(knownToken());", ""),
+            "coordination/LockClaim", "CompletableFuture<?> unused = enterInLog(token.known());", ""),
     SLOT_RECORD_DROPS_THE_WAITER("service/session/LockTable", "enqueue(lock, lock.holder, lock.keepUntilMillis);", ""),
     SLOT_FREED_WITHOUT_ITS_RECORD("coordination/LockClaim", "!held.isHeld() || !needsLog()", "true"),
     SLOT_FREED_BY_A_TRANSACTION_DESPITE_ITS_RECORD("coordination/SlotClaim", " && !lock.needsLog()", ""),
@@ -413,7 +413,8 @@ enum Mutation {
             "database/SlotExchange", "lossReported = confirmed;", "lossReported = true;"),
     SLOT_READ_BACK_IGNORES_NEW_ROWS("database/DatabaseReplica", "INTACT && poll.rows().isEmpty()", "INTACT"),
     SLOT_AWAITED_BY_A_WITHDRAWN_REQUEST("coordination/SlotWait", "withdrawing = true;", ""),
-    SLOT_TOKEN_VISIBLE_WITHOUT_A_DRAW("coordination/LockTokens", "toDraw.isEmpty() && lock.isInLogOrder()", "true"),
+    SLOT_TOKEN_VISIBLE_WITHOUT_A_DRAW(
+            "coordination/LockTokens", "toDraw.isEmpty() && lock.token.isInLogOrder()", "true"),
     SLOT_DEFERRED_TAKE_COUNTS_AT_ONCE(
             "database/SlotExchange", "written = batch;", "batch.forEach(change -> sent.put(change, true));"),
     SLOT_VIEW_OF_A_PARTIAL_POLL("database/DatabaseReplica", "slots != null && atEnd && ", "slots != null && "),
