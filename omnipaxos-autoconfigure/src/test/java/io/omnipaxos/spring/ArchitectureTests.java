@@ -71,6 +71,14 @@ class ArchitectureTests {
             usesOnly(".launch", "", ".report", ".keys", ".runtime", ".engine")));
 
     @ArchTest
+    static final ArchRule theJobsDoNotKnowTheirFacade = noClasses()
+            .that()
+            .resideInAnyPackage(JOBS, JOBS + ".report", JOBS + ".keys", JOBS + ".runtime")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(".*\\.ScheduledJobs(\\$.*)?");
+
+    @ArchTest
     static final ArchRule theJobEngineKnowsNoFrameworkClockOrThread = classes()
             .that()
             .resideInAPackage(JOBS + ".engine")

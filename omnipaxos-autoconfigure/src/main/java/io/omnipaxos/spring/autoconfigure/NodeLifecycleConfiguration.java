@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.jdbc.ExhaustedPools;
 import io.omnipaxos.internal.jobs.NodeJobs;
+import io.omnipaxos.internal.jobs.launch.ContextJobs;
 import io.omnipaxos.internal.lifecycle.LeaderTasks;
 import io.omnipaxos.internal.node.Failback;
 import io.omnipaxos.internal.node.NodeLifespan;
@@ -148,7 +149,7 @@ class NodeLifecycleConfiguration {
                 || !ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", loader)) {
             return null;
         }
-        NodeJobs jobs = NodeJobs.in(context);
+        NodeJobs jobs = ContextJobs.in(context);
         return new ExhaustedPools(
                 context.getBeanFactory(),
                 properties.mode() == OmniPaxosProperties.Mode.DATABASE ? 1 : 0,

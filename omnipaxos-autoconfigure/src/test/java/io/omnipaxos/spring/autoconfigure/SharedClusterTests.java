@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.internal.jobs.NodeJobs;
+import io.omnipaxos.internal.jobs.launch.ContextJobs;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.LeaderOnly;
@@ -87,7 +88,7 @@ class SharedClusterTests {
             replica(ofFollower, property).run(follower -> {
                 await().until(() -> follower.getBean(JobService.class).records().size()
                         == leader.getBeansOfType(Yearly.class).size());
-                NodeJobs jobs = NodeJobs.in(follower);
+                NodeJobs jobs = ContextJobs.in(follower);
 
                 for (long tick = 0; tick < Duration.ofMinutes(3).dividedBy(NodeJobs.TICK); tick++) {
                     jobs.timer().submit(jobs::tick).get();

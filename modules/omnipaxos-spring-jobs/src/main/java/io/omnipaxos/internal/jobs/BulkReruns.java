@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jobs.report.FailedKey;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
@@ -7,15 +9,12 @@ import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.scheduling.KeyReruns;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Requests the reruns of a keyed job's failed and missed keys, on a thread of its own. Each key is read just before its request, so
@@ -26,7 +25,6 @@ public final class BulkReruns {
     /** The most requests in the log at once. The renewal of the node's session must not wait behind thousands. */
     public static final int BATCH = 100;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
     private static final DaemonThreadFactory THREADS = new DaemonThreadFactory("rerun-keys");
 
     private final JobEnvironment environment;
@@ -36,7 +34,7 @@ public final class BulkReruns {
         this.environment = environment;
     }
 
-    /** See {@link ScheduledJobs#rerunKeys(String, String)}. Without a cause, it applies to all. */
+    /** Implements {@code ScheduledJobs.rerunKeys}. Without a cause, it applies to all. */
     public CompletableFuture<KeyReruns> request(String job, KeyReport keys, @Nullable String cause) {
         List<String> request = cause == null ? List.of(job) : List.of(job, cause);
         if (!inProgress.add(request)) {

@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.internal.jobs.engine.CronTimes;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
@@ -13,7 +15,6 @@ import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RerunState;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.Turn;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -21,13 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Requests a rerun or a cancellation, or explains why the record does not allow it. Needs only the record, not the job's code. */
 public final class JobInterventions {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private static final int MAX_SUGGESTED = 5;
 

@@ -1,16 +1,18 @@
 package io.omnipaxos.internal.jobs;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
 import io.omnipaxos.internal.jobs.keys.KeyedRecord;
 import io.omnipaxos.internal.jobs.report.JobReporter;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.JobCounter;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.spring.scheduling.JobStatus;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -19,13 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds keyed jobs and their keys by name: those of this node, and those of which it has only the records. Thread-safe. */
 final class KeyedJobRegistry {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private final JobEnvironment environment;
     private final JobReporter reporter;
@@ -101,9 +99,9 @@ final class KeyedJobRegistry {
     }
 
     /** The sum over all keys of a keyed job, or 0 for another name. */
-    long count(String job, ScheduledJobs.Event event) {
+    long count(String job, JobCounter counter) {
         KeyedJobRunner runner = runners.get(job);
-        return runner == null ? 0 : runner.group().count(event);
+        return runner == null ? 0 : runner.group().count(counter);
     }
 
     /** When a record was last known to be in use. That of a key is in use as long as its job's is. */

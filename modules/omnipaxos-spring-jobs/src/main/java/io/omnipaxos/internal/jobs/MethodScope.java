@@ -1,18 +1,16 @@
 package io.omnipaxos.internal.jobs;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jobs.runtime.JobScope;
 import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.service.job.JobService;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.function.BiPredicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The scope of an annotated method. */
 final class MethodScope implements JobScope {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private final String leadershipName;
     private final JobService records;

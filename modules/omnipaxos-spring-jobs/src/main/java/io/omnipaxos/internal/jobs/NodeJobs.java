@@ -8,6 +8,7 @@ import io.omnipaxos.internal.jobs.report.JobReport;
 import io.omnipaxos.internal.jobs.report.JobReporter;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.JobCounter;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.JobTask;
@@ -23,7 +24,6 @@ import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.spring.scheduling.JobStatus;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +43,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
 
 /** The scheduled methods and the keyed jobs that one node declares, and the thread on which they take their steps. Thread-safe. */
 public final class NodeJobs implements AutoCloseable {
@@ -101,13 +100,6 @@ public final class NodeJobs implements AutoCloseable {
                 environment,
                 reporter,
                 key -> named instanceof DynamicNames names && names.hasCandidates(KeyNames.leadership(key.name())));
-    }
-
-    /** Returns null if the context keeps no run records, or has a mock in place of {@link ScheduledJobs}. */
-    @SuppressWarnings("deprecation")
-    public static @Nullable NodeJobs in(BeanFactory beans) {
-        ScheduledJobs facade = beans.getBeanProvider(ScheduledJobs.class).getIfAvailable();
-        return facade == null ? null : facade.node();
     }
 
     public Duration gracePeriod() {
@@ -319,9 +311,9 @@ public final class NodeJobs implements AutoCloseable {
         return job == null ? keyed.job(name) : job;
     }
 
-    public long count(String name, ScheduledJobs.Event event) {
+    public long count(String name, JobCounter counter) {
         Job job = own(name);
-        return job == null ? keyed.count(name, event) : job.count(event);
+        return job == null ? keyed.count(name, counter) : job.count(counter);
     }
 
     // On the thread of the jobs

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.launch.CallFollower;
+import io.omnipaxos.internal.jobs.launch.ContextJobs;
 import io.omnipaxos.internal.jobs.launch.JobRegistrar;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.shedlock.AdoptionSettings;
@@ -184,7 +184,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         // A mock has no clock.
         Clock clock = Objects.requireNonNullElseGet(scheduler.getClock(), Clock::systemDefaultZone);
         BeanFactory beans = Objects.requireNonNull(beanFactory);
-        Optional.ofNullable(NodeJobs.in(beans))
+        Optional.ofNullable(ContextJobs.in(beans))
                 .ifPresent(jobs -> switches.forEach((options, off) -> {
                     jobs.setSwitchedOff(options, off, clock);
                     Optional.ofNullable(owners.get(options.name()))

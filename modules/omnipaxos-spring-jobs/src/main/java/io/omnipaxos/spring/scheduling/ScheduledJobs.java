@@ -1,11 +1,14 @@
 package io.omnipaxos.spring.scheduling;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.JobInterventions;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.report.JobEventPublisher;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.JobCounter;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.jobs.runtime.JobThread;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
@@ -32,15 +35,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationEventPublisherAware;
 
 /** The leader-only scheduled jobs of the cluster: their status, and the operations of the endpoint. Works on any node. Thread-safe. */
 public final class ScheduledJobs implements ApplicationEventPublisherAware, AutoCloseable {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private final NodeJobs jobs;
     private final JobEnvironment environment;
@@ -319,7 +318,7 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
 
     /** Returns how often an event has occurred for a job on this node. */
     public long count(String name, Event event) {
-        return jobs.count(name, event);
+        return jobs.count(name, JobCounter.valueOf(event.name()));
     }
 
     /** Calls the listener with the name of each job that this node declares, now and later. */

@@ -8,6 +8,7 @@ import io.omnipaxos.internal.jobs.engine.RequestOnlySchedule;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.TimerSpec;
 import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.JobCounter;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.jobs.runtime.JobScope;
 import io.omnipaxos.internal.jobs.runtime.JobTask;
@@ -19,7 +20,6 @@ import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -58,7 +58,7 @@ public final class KeyGroup {
     private final JobPolicy policy;
 
     private final Map<String, Member> members = new ConcurrentHashMap<>();
-    private final AtomicLongArray counts = new AtomicLongArray(ScheduledJobs.Event.values().length);
+    private final AtomicLongArray counts = new AtomicLongArray(JobCounter.values().length);
     private volatile KeyList list = KeyList.NONE;
 
     /** Whether a key has seen a pause of the job, which can begin and end between two ticks. */
@@ -175,8 +175,8 @@ public final class KeyGroup {
     }
 
     /** Includes the keys that were removed. */
-    public long count(ScheduledJobs.Event event) {
-        return counts.get(event.ordinal());
+    public long count(JobCounter counter) {
+        return counts.get(counter.ordinal());
     }
 
     private long scanForStartBefore(long time) {
@@ -309,8 +309,8 @@ public final class KeyGroup {
         }
 
         @Override
-        public void count(ScheduledJobs.Event event, long count) {
-            counts.addAndGet(event.ordinal(), count);
+        public void count(JobCounter counter, long count) {
+            counts.addAndGet(counter.ordinal(), count);
         }
 
         @Override

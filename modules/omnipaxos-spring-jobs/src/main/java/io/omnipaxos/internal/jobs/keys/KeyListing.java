@@ -1,10 +1,11 @@
 package io.omnipaxos.internal.jobs.keys;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls the key supplier of a job regularly and on request. Only a tick starts a call, and only one call counts at a time, so any
@@ -26,7 +25,6 @@ public final class KeyListing {
 
     private static final String EXCESS = "excess";
     private static final long MAX_RETRY_MILLIS = 10_000;
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private final KeyedDeclaration job;
     private final Target target;

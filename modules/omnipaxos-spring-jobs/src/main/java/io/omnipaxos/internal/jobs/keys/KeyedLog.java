@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs.keys;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
@@ -7,7 +9,6 @@ import io.omnipaxos.internal.jobs.runtime.RunError;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.service.job.RunRecord;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HashMap;
@@ -16,8 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
@@ -38,7 +37,6 @@ public final class KeyedLog extends LegacyAbstractLogger {
             + " omnipaxos.step-aside.enabled=true; for other faults of one node, also set omnipaxos.step-aside.health-group";
 
     private static final long WINDOW_MILLIS = 60_000;
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private final String job;
     private final Clock clock;

@@ -35,7 +35,7 @@ final class DirectKeys {
     }
 
     private Map<String, KeyedDeclaration> declarations() {
-        NodeJobs jobs = NodeJobs.in(beans);
+        NodeJobs jobs = ContextJobs.in(beans);
         return jobs == null ? Map.of() : jobs.keyedDeclarations();
     }
 

@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs.launch;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.CronSchedule;
@@ -19,7 +21,6 @@ import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.LeaderOnlyRules;
 import io.omnipaxos.spring.guard.OwnAnnotations;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,8 +39,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -68,8 +67,6 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
 
     /** Applications write a longer period for work that each replica tries once when it starts. */
     public static final Duration MAX_PERIOD = Duration.ofDays(366);
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     /** Jobs that Spring registers before it has a scheduler. */
     private final Map<Task, Declarer> pending = Collections.synchronizedMap(new IdentityHashMap<>());
@@ -173,7 +170,7 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         }
         received.add(declaration.method());
         BeanFactory beans = Objects.requireNonNull(beanFactory);
-        NodeJobs jobs = NodeJobs.in(beans);
+        NodeJobs jobs = ContextJobs.in(beans);
         Timers timers =
                 beans.getBeanProvider(Timers.class).getIfUnique(() -> new Timers(true, DaylightSaving.METHOD, false));
         Timer timer = jobs == null ? null : add(jobs, task, declaration, timers, declared == null);

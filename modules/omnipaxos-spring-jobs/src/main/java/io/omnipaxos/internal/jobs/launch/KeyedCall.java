@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs.launch;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.micrometer.common.KeyValue;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -19,7 +21,6 @@ import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.scheduling.KeyedJobs;
 import io.omnipaxos.spring.scheduling.KeyedRun;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import io.omnipaxos.spring.scheduling.ScheduledRun;
 import java.lang.reflect.Method;
 import java.time.Instant;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
 import org.springframework.scheduling.support.ScheduledTaskObservationContext;
@@ -40,8 +40,6 @@ public final class KeyedCall implements KeyedDeclaration.Work, AutoCloseable {
 
     /** Stands for the handler in a {@link JobWork}. No method of the application is mistaken for it. */
     static final Method METHOD = method();
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     /** One for the log in database mode, and one with which a run's second transaction, or anything else, can proceed. */
     private static final int SPARE_CONNECTIONS = 2;

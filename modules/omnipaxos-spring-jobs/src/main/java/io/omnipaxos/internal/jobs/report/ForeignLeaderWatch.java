@@ -1,14 +1,13 @@
 package io.omnipaxos.internal.jobs.report;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.service.job.JobService;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Recognizes a leader of another application by its jobs: it has some, but none of this node's. Used by the ticking thread only. */
 public final class ForeignLeaderWatch {
@@ -17,8 +16,6 @@ public final class ForeignLeaderWatch {
 
     /** A minute, for a deployment that replaces all jobs. */
     private static final int CHECKS_UNTIL_WARNING = 6;
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private long checks;
 

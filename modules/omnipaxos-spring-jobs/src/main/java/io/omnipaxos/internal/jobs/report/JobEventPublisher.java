@@ -1,22 +1,19 @@
 package io.omnipaxos.internal.jobs.report;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.scheduling.JobEvent;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Publishes events in order on a thread of its own, so that a listener can delay no job and has no token. Thread-safe. */
 public final class JobEventPublisher implements AutoCloseable {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private static final int MAX_QUEUED = 20_000;
     private static final long SHUTDOWN_SECONDS = 2;

@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs.report;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.engine.Assessment;
 import io.omnipaxos.internal.jobs.engine.Assessment.Delay;
@@ -10,7 +12,6 @@ import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -23,8 +24,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -32,8 +31,6 @@ import org.springframework.util.function.SingletonSupplier;
  * by the ticking thread only, which holds no job's lock when it calls a scheduler or looks at other jobs.
  */
 final class JobWatch {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private static final long INTERVAL_MILLIS = 1000;
 

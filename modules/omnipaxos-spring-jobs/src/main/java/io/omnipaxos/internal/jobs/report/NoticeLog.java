@@ -6,6 +6,7 @@ import io.omnipaxos.internal.jobs.engine.RunRef;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.internal.jobs.runtime.Job;
+import io.omnipaxos.internal.jobs.runtime.JobCounter;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.jobs.runtime.Run;
@@ -17,7 +18,6 @@ import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.Turn;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
-import io.omnipaxos.spring.scheduling.ScheduledJobs.Event;
 import java.time.Instant;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -145,11 +145,11 @@ final class NoticeLog {
     private void ended(Job job, Notice.RunEnded ended, @Nullable Throwable failure) {
         RunRecord run = ended.result();
         switch (run.outcome()) {
-            case SUCCEEDED -> count(job, Event.SUCCEEDED, 1);
-            case FAILED -> count(job, Event.FAILED, 1);
-            case TIMED_OUT -> count(job, Event.TIMED_OUT, 1);
-            case CANCELLED -> count(job, Event.CANCELLED, 1);
-            case SKIPPED -> count(job, Event.SKIPPED, 1);
+            case SUCCEEDED -> count(job, JobCounter.SUCCEEDED, 1);
+            case FAILED -> count(job, JobCounter.FAILED, 1);
+            case TIMED_OUT -> count(job, JobCounter.TIMED_OUT, 1);
+            case CANCELLED -> count(job, JobCounter.CANCELLED, 1);
+            case SKIPPED -> count(job, JobCounter.SKIPPED, 1);
             case INTERRUPTED -> {
                 if (!ended.alreadyRecorded()) {
                     interrupted(job, run.claim(), "reports that its work may be incomplete");
@@ -195,7 +195,7 @@ final class NoticeLog {
     }
 
     private void interrupted(Job job, Claim claim, String cause) {
-        count(job, Event.INTERRUPTED, 1);
+        count(job, JobCounter.INTERRUPTED, 1);
         job.scope()
                 .log()
                 .warn(
@@ -219,7 +219,7 @@ final class NoticeLog {
     }
 
     private void passed(Job job, PassedTimes times, boolean cron) {
-        count(job, times.reason().isMissed() ? Event.MISSED : Event.SKIPPED, times.count());
+        count(job, times.reason().isMissed() ? JobCounter.MISSED : JobCounter.SKIPPED, times.count());
         if (!times.reason().isMissed()) {
             return;
         }
@@ -258,9 +258,9 @@ final class NoticeLog {
         }
     }
 
-    private static void count(Job job, Event event, long count) {
-        job.journal().add(event, count);
-        job.scope().count(event, count);
+    private static void count(Job job, JobCounter counter, long count) {
+        job.journal().add(counter, count);
+        job.scope().count(counter, count);
     }
 
     private static String option(String name, Job job) {

@@ -16,7 +16,6 @@ import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.JobCommand;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -339,9 +338,9 @@ public final class Job {
         return own;
     }
 
-    public long count(ScheduledJobs.Event event) {
+    public long count(JobCounter counter) {
         JobJournal own = journal;
-        return own == null ? 0 : own.count(event);
+        return own == null ? 0 : own.count(counter);
     }
 
     public String name() {

@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs.runtime;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jobs.engine.Effect;
 import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.internal.jobs.engine.Notice;
@@ -9,7 +11,6 @@ import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.service.job.JobCommand;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,13 +23,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Carries out the effects of one job, and passes their results back. Whatever calls the application or may take time moves to the jobs' thread. */
 final class JobEffects {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     private static final Duration RECENTLY = Duration.ofMinutes(2);
 

@@ -6,7 +6,6 @@ import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord.Claim;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.Collection;
 import org.slf4j.Logger;
 
@@ -30,7 +29,7 @@ public interface JobScope {
     }
 
     /** Adds to the counts of the keyed job. */
-    default void count(ScheduledJobs.Event event, long count) {}
+    default void count(JobCounter counter, long count) {}
 
     /** See {@link View#record}. */
     default JobRecord view(JobRecord stored) {

@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.jobs.runtime;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.internal.outcome.RunFacts;
@@ -7,7 +9,6 @@ import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.guard.CallObserver;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,8 +21,6 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
@@ -42,8 +41,6 @@ public final class RunCall implements CallObserver, JobRun {
         /** The guard has refused a later one. */
         RETRY_REFUSED
     }
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     /** The names under which Micrometer Tracing and the OpenTelemetry agent give the trace id to the log. */
     private static final List<String> TRACE_ID_KEYS = List.of("traceId", "trace_id");

@@ -1,9 +1,10 @@
 package io.omnipaxos.internal.jobs.runtime;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jobs.engine.Input;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects one timer of a job's machine to threads. Spring's own timer only signals that a time has come. Each run then gets a launch of
@@ -25,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TimerBinding {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
     private static final AtomicLong THREADS = new AtomicLong();
 
     private final Job job;

@@ -1,10 +1,11 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jdbc.Aborts;
 import io.omnipaxos.internal.jdbc.LockWaits;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jobs.engine.Schedule;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -30,8 +31,6 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -39,8 +38,6 @@ import org.springframework.util.function.SingletonSupplier;
  * the provider, looked up and deleted. Thread-safe.
  */
 final class LockTable {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     /** The clock of the database may drift. */
     private static final Duration PROBE_INTERVAL = Duration.ofMinutes(10);

@@ -1,9 +1,12 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
+import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
+
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.launch.CallFollower;
+import io.omnipaxos.internal.jobs.launch.ContextJobs;
 import io.omnipaxos.internal.jobs.launch.JobRegistrar;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
@@ -12,7 +15,6 @@ import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
-import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,8 +32,6 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockConfigurationExtractor;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.NamedBeanHolder;
 import org.springframework.core.KotlinDetector;
@@ -46,8 +46,6 @@ import org.springframework.scheduling.config.Task;
  * it then behaves as on a replica without this library. Thread-safe.
  */
 public final class ShedLockAdoption {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(ScheduledJobs.class);
 
     /** For the way from a timer to its lock, and for clocks that differ. */
     private static final long LOCK_MARGIN_MILLIS = 2000;
@@ -127,7 +125,7 @@ public final class ShedLockAdoption {
     }
 
     private @Nullable JobOptions adopt(LockedMethod method, Task task) throws SQLException {
-        NodeJobs node = NodeJobs.in(beans);
+        NodeJobs node = ContextJobs.in(beans);
         if (node == null || !beans.getBean(Timers.class).areRecorded()) {
             explain(
                     method.label(),
