@@ -2,6 +2,7 @@ package io.omnipaxos.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.ApiPage;
 import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -214,12 +215,13 @@ class BundleTests {
                 .findAny()
                 .orElseThrow()
                 .resolve("src/main/java");
+        ApiPage api = ApiPage.read();
         List<String> sources = new ArrayList<>();
         List<String> pages = new ArrayList<>();
         for (Path source : filesBelow(sourceRoot)) {
             String name = sourceRoot.relativize(source).toString().replace('\\', '/');
             sources.add(name);
-            if (!name.startsWith("io/omnipaxos/internal/")
+            if (api.covers(name.replace(".java", "").replace('/', '.'))
                     && Files.readString(source).contains("\npublic ")) {
                 pages.add(name.replace(".java", ".html"));
             }
@@ -233,6 +235,9 @@ class BundleTests {
                 .noneMatch(name -> name.contains("/internal/") || name.contains("/core5/"))
                 .filteredOn(name -> name.matches("io/.*/[A-Z]\\w*\\.html"))
                 .containsExactlyInAnyOrderElementsOf(pages);
+        if (!artifact.equals(STARTER)) {
+            assertThat(text(file(artifact, "-javadoc.jar"), "index.html")).contains("@LeaderOnly");
+        }
     }
 
     /** Classes move between the jars, but an application that names only one artifact must still find them. */

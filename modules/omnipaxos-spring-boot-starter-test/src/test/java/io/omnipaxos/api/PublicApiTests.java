@@ -2,6 +2,7 @@ package io.omnipaxos.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.ApiPage;
 import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +57,9 @@ class PublicApiTests {
                         "Public types added since %s. Make a type package-private or move it below io.omnipaxos.internal. If users need it, list it in %s",
                         LAST_RELEASE, NEW_TYPES)
                 .containsExactlyInAnyOrder(entriesOf(NEW_TYPES));
+        assertThat(found)
+                .as("New public types, which %s must cover", ApiPage.PATH)
+                .allMatch(ApiPage.read()::covers);
     }
 
     @Test
