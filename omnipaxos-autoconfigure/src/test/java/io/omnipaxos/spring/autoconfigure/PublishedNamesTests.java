@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.DocumentedMeter;
 import io.omnipaxos.internal.overview.OverviewHints;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.actuate.NodeDescription;
@@ -38,7 +39,6 @@ class PublishedNamesTests {
 
     private static final Path FILE = Path.of("src", "test", "resources", "recorded", "names.txt");
     private static final String METADATA = "META-INF/spring-configuration-metadata.json";
-    private static final Pattern TAG = Pattern.compile("`([a-z]+)`(?:: ([^;]*))?");
     private static final Pattern ACTION =
             Pattern.compile("(?m)^\\| `([a-z-]+)` \\|.*\\| (?:the leader|any node) .*\\|$");
 
@@ -147,20 +147,16 @@ class PublishedNamesTests {
 
     /** As on the page, which {@code MetricsDocsTests} compares with what is registered. */
     private static void addMeters(Set<String> names) throws IOException {
-        for (String line : Files.readAllLines(Path.of("..", "docs", "reference", "metrics.md"))) {
-            String[] cells = line.split("\\|", -1);
-            if (cells.length == 8 && cells[1].strip().startsWith("`omnipaxos.")) {
-                String name = "meter " + cells[1].strip().replace("`", "");
-                names.add(name + ": " + (cells[2].strip() + " " + cells[3].strip()).strip());
-                for (Matcher tag = TAG.matcher(cells[4]); tag.find(); ) {
-                    names.add(name + " has the tag " + tag.group(1));
-                    if (tag.group(2) != null && !tag.group(1).equals("peer")) {
-                        for (String value : tag.group(2).strip().split(",\\s*")) {
-                            names.add(name + " has the tag " + tag.group(1) + " = " + value);
-                        }
-                    }
+        String page = Files.readString(Path.of("..", "docs", "reference", "metrics.md"));
+        for (DocumentedMeter meter : DocumentedMeter.parse(page)) {
+            String name = "meter " + meter.name();
+            names.add(name + ": " + (meter.type() + " " + meter.unit()).strip());
+            meter.tags().forEach((tag, values) -> {
+                names.add(name + " has the tag " + tag);
+                if (!tag.equals("peer")) {
+                    values.forEach(value -> names.add(name + " has the tag " + tag + " = " + value));
                 }
-            }
+            });
         }
     }
 }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
 
 import io.micrometer.core.instrument.Meter;
+import io.omnipaxos.fixtures.DocumentedMeter;
 import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,27 +25,18 @@ import java.util.regex.Pattern;
  */
 final class MeterTable {
 
-    private static final Pattern TAG = Pattern.compile("`([a-z]+)`(?:: ([^;]*))?");
-
     /** Tags whose values come from the application. */
     private static final Set<String> OPEN_TAGS = Set.of("error", "peer", "name", "method", "task");
 
-    /** The parts of a row that are kept. */
-    record Row(Map<String, Set<String>> tags, String advice) {}
-
-    private final Map<String, Row> rows = new TreeMap<>();
+    private final Map<String, DocumentedMeter> rows = new TreeMap<>();
     private final String observations;
 
     MeterTable(String page) throws IOException {
         observations = Files.readString(Repository.mainSource("io/omnipaxos/spring/observation/OmniPaxosObservation"));
-        page.lines()
-                .map(line -> line.split("\\|", -1))
-                .filter(cells -> cells.length == 8 && cells[1].strip().startsWith("`omnipaxos."))
-                .forEach(cells ->
-                        rows.put(cells[1].strip().replace("`", ""), new Row(tags(cells[4]), cells[6].strip())));
+        DocumentedMeter.parse(page).forEach(meter -> rows.put(meter.name(), meter));
     }
 
-    Map<String, Row> rows() {
+    Map<String, DocumentedMeter> rows() {
         return rows;
     }
 
@@ -58,7 +49,8 @@ final class MeterTable {
 
     private String row(List<Meter.Id> series) {
         Meter.Id meter = series.get(0);
-        Row kept = rows.getOrDefault(meter.getName(), new Row(Map.of(), ""));
+        DocumentedMeter kept =
+                rows.getOrDefault(meter.getName(), new DocumentedMeter(meter.getName(), "", "", Map.of(), ""));
         Map<String, Set<String>> tags = new TreeMap<>();
         series.stream().flatMap(id -> id.getTags().stream()).forEach(tag -> {
             Set<String> values = tags.computeIfAbsent(tag.getKey(), key -> new TreeSet<>());
@@ -96,17 +88,5 @@ final class MeterTable {
                 .orElseThrow()
                 .group(1)
                 .replaceAll("\\{@code (.*?)}", "`$1`");
-    }
-
-    private static Map<String, Set<String>> tags(String cell) {
-        Map<String, Set<String>> tags = new TreeMap<>();
-        for (Matcher tag = TAG.matcher(cell); tag.find(); ) {
-            tags.put(
-                    tag.group(1),
-                    tag.group(2) == null
-                            ? Set.of()
-                            : Set.of(tag.group(2).strip().split(",\\s*")));
-        }
-        return tags;
     }
 }
