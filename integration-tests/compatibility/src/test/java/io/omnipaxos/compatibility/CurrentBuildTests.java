@@ -1,6 +1,7 @@
 package io.omnipaxos.compatibility;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -12,8 +13,13 @@ class CurrentBuildTests {
 
     @TestFactory
     @Tag("gate")
-    Stream<DynamicTest> onPostgres() throws IOException {
-        return ProgramRun.onPostgres(Library.current()).run(Library.RELEASES);
+    Stream<DynamicTest> lastReleaseOnPostgres() throws IOException {
+        return ProgramRun.onPostgres(Library.current()).run(List.of(Library.lastRelease()));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> earlierReleasesOnPostgres() throws IOException {
+        return ProgramRun.onPostgres(Library.current(), "postgres-earlier").run(Library.earlierReleases());
     }
 
     @TestFactory

@@ -14,6 +14,14 @@ record Library(String version, List<Path> jars, int embeddedLevel, int databaseL
     static final List<Library> RELEASES =
             List.of(released("0.4.0", 3, 3), released("0.5.0", 3, 4), released("0.6.0", 3, 4), released("0.7.0", 3, 4));
 
+    static Library lastRelease() {
+        return RELEASES.get(RELEASES.size() - 1);
+    }
+
+    static List<Library> earlierReleases() {
+        return RELEASES.subList(0, RELEASES.size() - 1);
+    }
+
     static Library of(String version) {
         return RELEASES.stream()
                 .filter(release -> release.version.equals(version))

@@ -40,7 +40,12 @@ final class ProgramRun {
     }
 
     static ProgramRun onPostgres(Library library) {
-        return new ProgramRun(library, "postgres", new PostgresServer("max_connections=400", "fsync=off"), false);
+        return onPostgres(library, "postgres");
+    }
+
+    /** The kind names the directory with the logs, so two runs on one library need different kinds. */
+    static ProgramRun onPostgres(Library library, String kind) {
+        return new ProgramRun(library, kind, new PostgresServer("max_connections=400", "fsync=off"), false);
     }
 
     static ProgramRun onMariaDb(Library library) {

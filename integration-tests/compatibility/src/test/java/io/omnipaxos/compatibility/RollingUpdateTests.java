@@ -20,7 +20,7 @@ class RollingUpdateTests {
 
     @Test
     void noItemIsLostOrBookedTwice() throws IOException {
-        Library release = Library.RELEASES.get(Library.RELEASES.size() - 1);
+        Library release = Library.lastRelease();
         List<Path> application =
                 List.of(CompiledPrograms.of(Library.of("0.6.0")).classes());
         String previous = release.classPath(application);
