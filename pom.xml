@@ -51,16 +51,8 @@
         <module>omnipaxos-spring-boot-starter</module>
         <module>modules/omnipaxos-spring-boot-starter-test</module>
         <module>modules/omnipaxos-bom</module>
-        <module>sample-app</module>
         <module>integration-tests/manual</module>
-        <module>integration-tests/migration-examples</module>
-        <module>integration-tests/adapters</module>
-        <module>benchmarks</module>
-        <module>integration-tests/companions</module>
-        <module>integration-tests/reactive</module>
-        <module>integration-tests/compatibility</module>
-        <module>integration-tests/fault-suite</module>
-        <module>release</module>
+        <!-- The profile «all-modules» adds the others. -->
     </modules>
 
     <properties>
@@ -127,6 +119,8 @@
         <!-- Tests by their tags: the long ones are left to the profile of that name. -->
         <tests.tags/>
         <tests.other-tags>long</tests.other-tags>
+        <!-- The quick build also omits these tags. A module whose tests start applications sets this to «!feature». -->
+        <tests.not-quick>component | seeded | share</tests.not-quick>
         <!-- Tests with the tag «share» try one of so many cases here, and all of them among the long ones. -->
         <tests.share>20</tests.share>
         <!-- Most tests keep one processor busy, or wait. -->
@@ -136,6 +130,11 @@
         <tests.processes.autoconfigure>3</tests.processes.autoconfigure>
         <!-- They run most code a few times only: compiling it well takes longer than it saves. -->
         <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
+        <!--
+        Simulations run the same code over and over, so compiling it well pays. With the usual amount of inlining, though, the
+        compiler would take longer than the simulations of a build.
+        -->
+        <tests.compiler.simulations>-XX:MaxInlineLevel=6 -XX:FreqInlineSize=60 -XX:InlineSmallCode=800</tests.compiler.simulations>
         <!-- How the concurrency tests run with the long ones, options of jcstress; their own profile runs them for longer. -->
         <stress.options>-f 1 -iters 1 -time 100 -sc false -jvmArgs -XX:+UseSerialGC</stress.options>
 
@@ -530,6 +529,43 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- Active in every build except the quick one. -->
+            <id>all-modules</id>
+            <activation>
+                <property>
+                    <name>!quick</name>
+                </property>
+            </activation>
+            <modules>
+                <module>sample-app</module>
+                <module>integration-tests/migration-examples</module>
+                <module>integration-tests/adapters</module>
+                <module>benchmarks</module>
+                <module>integration-tests/companions</module>
+                <module>integration-tests/reactive</module>
+                <module>integration-tests/compatibility</module>
+                <module>integration-tests/fault-suite</module>
+                <module>release</module>
+            </modules>
+        </profile>
+
+        <profile>
+            <!-- The README's test command, which runs the unit tests and the feature tests. -->
+            <id>quick</id>
+            <activation>
+                <property>
+                    <name>quick</name>
+                </property>
+            </activation>
+            <properties>
+                <tests.other-tags>long | ${tests.not-quick}</tests.other-tags>
+                <tests.processes>2</tests.processes>
+                <tests.processes.autoconfigure>1</tests.processes.autoconfigure>
+                <tests.compiler.simulations>-XX:TieredStopAtLevel=1</tests.compiler.simulations>
+            </properties>
+        </profile>
+
         <profile>
             <!-- The formatter, Error Prone and NullAway. They are slow, so only CI and contributors run them. -->
             <id>checks</id>

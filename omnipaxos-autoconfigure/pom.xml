@@ -18,6 +18,7 @@
         <unpublished>false</unpublished>
         <automatic-module-name>io.omnipaxos.autoconfigure</automatic-module-name>
         <tests.processes>${tests.processes.autoconfigure}</tests.processes>
+        <tests.not-quick>!feature</tests.not-quick>
     </properties>
 
     <dependencies>

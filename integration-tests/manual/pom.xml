@@ -17,6 +17,7 @@
 
     <properties>
         <tests.processes>${tests.processes.small-module}</tests.processes>
+        <tests.not-quick>!feature</tests.not-quick>
     </properties>
 
     <dependencies>

@@ -20,11 +20,7 @@
         <automatic-module-name>io.omnipaxos.protocol</automatic-module-name>
         <tests.processes>${tests.processes.small-module}</tests.processes>
         <test-jar.phase>package</test-jar.phase>
-        <!--
-        Simulations run the same code over and over, so compiling it well pays. With the usual amount of inlining, though, the
-        compiler would take longer than the simulations of a build.
-        -->
-        <tests.compiler>-XX:MaxInlineLevel=6 -XX:FreqInlineSize=60 -XX:InlineSmallCode=800</tests.compiler>
+        <tests.compiler>${tests.compiler.simulations}</tests.compiler>
     </properties>
 
     <dependencies>

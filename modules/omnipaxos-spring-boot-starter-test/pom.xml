@@ -19,6 +19,7 @@
         <unpublished>false</unpublished>
         <automatic-module-name>io.omnipaxos.spring.boot.starter.test</automatic-module-name>
         <tests.processes>${tests.processes.small-module}</tests.processes>
+        <tests.not-quick>!feature</tests.not-quick>
     </properties>
 
     <dependencies>

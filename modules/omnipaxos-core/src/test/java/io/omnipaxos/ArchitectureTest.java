@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The way of the data is one direction, and the protocol is a pure function: see the design. */
 @AnalyzeClasses(packages = "io.omnipaxos", importOptions = ArchitectureTest.OnlyTheLibrary.class)
+@ArchTag("component")
 class ArchitectureTest {
 
     private static final String ROOT = "io.omnipaxos";

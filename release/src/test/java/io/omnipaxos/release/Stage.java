@@ -18,18 +18,34 @@ record Stage(String name, String tier, String tags, List<String> modules, List<S
                 .toList();
     }
 
-    /** Returns whether the stage runs every test of the module that has exactly these tags, with all its cases. */
+    /** Returns whether the stage runs every test of the module that has exactly these tags. */
     boolean runs(TestedModule module, Set<String> testTags) {
-        // The usual build tries only a share of some tests' cases.
-        boolean selected = modules.equals(List.of("all"))
-                ? module.isInUsualBuild() && !testTags.contains("share")
-                : modules.contains(module.artifactId());
-        return selected
+        if (isQuick()) {
+            return module.isInQuickBuild() && !matches(module.omittedByQuickBuild(), testTags);
+        }
+        return modules.contains(module.artifactId())
                 && !selectsByName()
-                && (tags.equals("all")
-                        || TagExpression.parseFrom(tags)
-                                .tagExpressionOrThrow(IllegalArgumentException::new)
-                                .evaluate(testTags.stream().map(TestTag::create).toList()));
+                && (tags.equals("all") || matches(tags, testTags));
+    }
+
+    /** Returns whether the stage also tries all cases of those tests, and not only a share. */
+    boolean runsAllCases(TestedModule module, Set<String> testTags) {
+        boolean triesAShare = isQuick() || options.stream().anyMatch(option -> option.startsWith("-Dtests.share="));
+        return runs(module, testTags) && !(triesAShare && testTags.contains("share"));
+    }
+
+    boolean isInGate() {
+        return tier.equals("gate");
+    }
+
+    private boolean isQuick() {
+        return name.equals("quick");
+    }
+
+    private static boolean matches(String expression, Set<String> testTags) {
+        return TagExpression.parseFrom(expression)
+                .tagExpressionOrThrow(IllegalArgumentException::new)
+                .evaluate(testTags.stream().map(TestTag::create).toList());
     }
 
     private boolean selectsByName() {

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,9 +21,21 @@ class StageCoverageTests {
     private static final List<Stage> STAGES = Stage.parse(TestedModule.read(ROOT.resolve(".ci/stages")));
     private static final List<TestedModule> MODULES = TestedModule.findAll(ROOT);
 
+    private static final String SIMULATOR_OR_CLUSTER =
+            "(Simulator|\\w*Simulation|Simulated(Cluster|Node|FileSystem)|JobWorld|RandomJobScenario|(Keyed|Node|Policy)Cluster)";
+
+    /** Finds the usual signs of a component test in its source. */
+    private static final Pattern COMPONENT = Pattern.compile(String.join(
+            "|",
+            "package io\\.omnipaxos\\.simulation;",
+            "\\b" + SIMULATOR_OR_CLUSTER + "(\\(| \\w+ =)",
+            "\\b(FreePorts|ServerSocket|PeerServer|WireMock|Tomcat)\\b",
+            "\\bclass Recorded\\w+Test|Repository\\.release",
+            "@AnalyzeClasses"));
+
     @Test
     void everyStageHasItsOwnNameAndATier() {
-        assertThat(STAGES).map(Stage::name).startsWith("usual").doesNotHaveDuplicates();
+        assertThat(STAGES).map(Stage::name).startsWith("quick").doesNotHaveDuplicates();
         assertThat(STAGES).map(Stage::tier).containsOnly("gate", "extended");
     }
 
@@ -32,11 +46,57 @@ class StageCoverageTests {
                 .isEmpty();
     }
 
+    @Test
+    void theGateRunsNoTestTwice() {
+        for (TestedModule module : MODULES) {
+            for (Set<String> tags : tagCombinations(module)) {
+                assertThat(STAGES)
+                        .filteredOn(stage -> stage.isInGate() && stage.runs(module, tags))
+                        .as("%s %s", module.artifactId(), tags)
+                        .hasSizeLessThan(2);
+            }
+        }
+    }
+
+    @Test
+    void theQuickBuildHasEveryPublishedModule() {
+        assertThat(MODULES)
+                .filteredOn(module -> !module.isInQuickBuild())
+                .map(TestedModule::artifactId)
+                .isNotEmpty()
+                .noneMatch(name -> name.startsWith("omnipaxos-"));
+    }
+
+    @Test
+    void theQuickBuildRunsNoComponentTest() {
+        List<Path> untagged = new ArrayList<>();
+        for (TestedModule module : MODULES) {
+            module.sources().forEach((file, source) -> {
+                Set<String> tags = TestedModule.matches("(?m)^@(?:Arch)?Tag\\(\"(.*?)\"", source)
+                        .collect(Collectors.toSet());
+                if (file.toString().matches(".*Tests?\\.java")
+                        && !tags.contains("feature")
+                        && STAGES.get(0).runs(module, tags)
+                        && COMPONENT.matcher(source).find()) {
+                    untagged.add(file);
+                }
+            });
+        }
+
+        assertThat(untagged)
+                .as("classes that need @Tag(\"component\"), see docs/internals/development.md")
+                .isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
             value = {
-                "usual; sample-app []",
+                "quick; omnipaxos-core []",
+                "quick; manual-tests [feature]",
+                "components; omnipaxos-core [component]",
+                "applications; omnipaxos-autoconfigure []",
+                "applications; sample-app []",
                 "faults; fault-suite [gate, long]",
                 "core; omnipaxos-core [share]",
                 "first-steps; release [first-steps, long]",
@@ -90,7 +150,7 @@ class StageCoverageTests {
     private static List<String> uncovered(List<Stage> stages) {
         return MODULES.stream()
                 .flatMap(module -> tagCombinations(module).stream()
-                        .filter(tags -> stages.stream().noneMatch(stage -> stage.runs(module, tags)))
+                        .filter(tags -> stages.stream().noneMatch(stage -> stage.runsAllCases(module, tags)))
                         .map(tags -> module.artifactId() + " " + tags))
                 .toList();
     }
@@ -98,7 +158,7 @@ class StageCoverageTests {
     /** A test inherits tags from other classes, so any combination can occur. */
     private static List<Set<String>> tagCombinations(TestedModule module) {
         List<Set<String>> combinations = new ArrayList<>(List.of(Set.of()));
-        Stream.concat(Stream.of("long", "share"), module.find("@Tag\\(\"(.*?)\""))
+        Stream.concat(Stream.of("long", "share"), module.find("@(?:Arch)?Tag\\(\"(.*?)\""))
                 .distinct()
                 .forEach(tag -> {
                     for (Set<String> without : List.copyOf(combinations)) {

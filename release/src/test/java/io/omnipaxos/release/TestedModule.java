@@ -14,31 +14,38 @@ import java.util.stream.Stream;
 /**
  * A Maven module with tests. It is read from its sources, because a stage compiles only some modules.
  *
+ * @param omittedByQuickBuild the tag expression that the POMs exclude with {@code -Dquick}
  * @param sources the text of each test source
  */
-record TestedModule(String artifactId, boolean isInUsualBuild, boolean hasFailsafe, Map<Path, String> sources) {
+record TestedModule(
+        String artifactId,
+        boolean isInQuickBuild,
+        String omittedByQuickBuild,
+        boolean hasFailsafe,
+        Map<Path, String> sources) {
 
     /** Finds modules by their POM files, so that one that no build lists is found too. */
     static List<TestedModule> findAll(Path root) {
-        List<Path> usual = matches(
-                        "<module>(.*?)</module>", read(root.resolve("pom.xml")).split("<profiles>")[0])
+        String rootPom = read(root.resolve("pom.xml"));
+        List<Path> quick = matches("<module>(.*?)</module>", rootPom.split("<profiles>")[0])
                 .map(root::resolve)
                 .toList();
         return files(root, "src|target|\\..+")
                 .filter(file -> file.endsWith("pom.xml") && !read(file).contains("<packaging>pom<"))
-                .map(pom -> of(pom, usual.contains(pom.getParent())))
+                .map(pom -> of(pom, rootPom, quick.contains(pom.getParent())))
                 .filter(module -> !module.sources.isEmpty())
                 .toList();
     }
 
-    private static TestedModule of(Path pom, boolean isInUsualBuild) {
+    private static TestedModule of(Path pom, String rootPom, boolean isInQuickBuild) {
         Path shared = pom.resolveSibling("../src/shared");
         String build = read(Files.exists(shared) ? pom.resolveSibling("../pom.xml") : pom);
+        String omitted = first("(?s)<id>quick</id>.*?<tests.other-tags>(.*?)<", rootPom)
+                .replace("${tests.not-quick}", first("<tests.not-quick>(.*?)<", build + rootPom));
         return new TestedModule(
-                matches("(?s)</parent>.*?<artifactId>(.*?)<", read(pom))
-                        .findFirst()
-                        .orElseThrow(),
-                isInUsualBuild,
+                first("(?s)</parent>.*?<artifactId>(.*?)<", read(pom)),
+                isInQuickBuild,
+                omitted,
                 build.contains("<goal>integration-test</goal>"),
                 Stream.of(pom.resolveSibling("src/test"), shared)
                         .flatMap(directory -> files(directory, "resources"))
@@ -58,6 +65,10 @@ record TestedModule(String artifactId, boolean isInUsualBuild, boolean hasFailsa
 
     static Stream<String> matches(String regex, String text) {
         return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1));
+    }
+
+    private static String first(String regex, String text) {
+        return matches(regex, text).findFirst().orElseThrow();
     }
 
     static String read(Path file) {

@@ -8,12 +8,14 @@ import io.omnipaxos.node.NodeEvent;
 import io.omnipaxos.simulation.QuietNodes;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas whose database is replaced: by its synchronous standby, by a copy of another database, or by empty tables. */
 @QuietNodes
+@Tag("component")
 class DatabaseFailoverTest {
 
     private static final long LEASE = 5 * SECOND;

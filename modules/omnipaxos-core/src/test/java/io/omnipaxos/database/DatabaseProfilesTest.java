@@ -10,8 +10,10 @@ import io.omnipaxos.internal.runtime.NamedHost;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("component")
 class DatabaseProfilesTest {
 
     private static final long DAY_MILLIS = 86_400_000;

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * primary. One in eight rolls the database back; after that, only recovery is checked.
  */
 @QuietNodes
+@Tag("component")
 class DatabaseSimulationTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);

@@ -17,11 +17,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The order of the tokens that holders read, on a database with lock slots. */
 @QuietNodes
 @SuppressWarnings("FutureReturnValueIgnored")
+@Tag("component")
 class LockTokensTest {
 
     private final DatabaseLocksTest replicas = new DatabaseLocksTest();

@@ -8,10 +8,12 @@ import io.omnipaxos.simulation.QuietNodes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What concurrent writes cost, in statements and virtual time. */
 @QuietNodes
+@Tag("component")
 class WritePacingTest {
 
     private static final long MILLISECOND = SECOND / 1000;

@@ -24,11 +24,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The leadership contract on two real nodes: for the cluster's leadership and for a name, on both logs. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("component")
 class NodeLeadershipsTest {
 
     @Nested

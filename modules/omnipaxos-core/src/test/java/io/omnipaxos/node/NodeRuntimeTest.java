@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The threads of a node: who runs on which, and in which order they start and end. */
 @Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("component")
 class NodeRuntimeTest {
 
     @Test

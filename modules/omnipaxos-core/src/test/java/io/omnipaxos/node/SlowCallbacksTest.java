@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Callbacks of the application that hang, or that act themselves: the node goes on without them. */
 @Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("component")
 class SlowCallbacksTest {
 
     private final CountDownLatch released = new CountDownLatch(1);

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Snapshots of running nodes: by themselves, on demand, at a start, and from one another. */
 @Timeout(120)
+@Tag("component")
 class SnapshotRuntimeTest {
 
     private static final int EVERY = 5;

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.effect.WriteBatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("component")
 class AcknowledgedTest {
 
     private static final WriteBatch FIRST = WriteBatch.bootCounter(1);

@@ -7,12 +7,14 @@ import io.omnipaxos.node.ClusterStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Operator mistakes and disasters. {@link OperatedRun} checks all invariants while the plans run. */
 @QuietNodes
+@Tag("component")
 class ClusterIdentityScenarioTest {
 
     private OperatedRun run = new OperatedRun(SimulationSettings.of(1, 3));

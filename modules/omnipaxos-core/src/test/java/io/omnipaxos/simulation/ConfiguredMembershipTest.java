@@ -9,6 +9,7 @@ import io.omnipaxos.cluster.Quorums;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The {@link Deployment} fails as soon as the voters change to any that a test does not await. */
 @QuietNodes
+@Tag("component")
 class ConfiguredMembershipTest {
 
     private static final ClusterConfiguration THREE = file(1, 1, 2, 3);

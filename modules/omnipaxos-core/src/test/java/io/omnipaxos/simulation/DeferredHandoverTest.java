@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failback or a readmission waits for an idle moment. The drain timeout is ten seconds. */
 @QuietNodes
+@Tag("component")
 class DeferredHandoverTest {
 
     private static final Duration POLL = Duration.ofMillis(100);

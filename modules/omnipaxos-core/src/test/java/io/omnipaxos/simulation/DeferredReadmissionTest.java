@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower returns with an empty disk during a run. The drain timeout is 20 election timeouts. */
 @QuietNodes
+@Tag("component")
 class DeferredReadmissionTest {
 
     private final CoordinatedCluster cluster = new CoordinatedCluster(1);

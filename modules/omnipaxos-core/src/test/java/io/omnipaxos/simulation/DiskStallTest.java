@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Disks that complete no sync for seconds, while clients write on every node. */
 @QuietNodes
+@Tag("component")
 class DiskStallTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 10);

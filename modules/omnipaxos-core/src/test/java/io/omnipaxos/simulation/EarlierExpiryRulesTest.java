@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * outages against all sessions, and gives up its session and its leadership when the lease runs out.
  */
 @QuietNodes
+@Tag("component")
 class EarlierExpiryRulesTest {
 
     private static final long USUAL_FROM = 20_000;

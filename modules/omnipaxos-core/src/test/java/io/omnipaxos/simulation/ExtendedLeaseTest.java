@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @QuietNodes
+@Tag("component")
 class ExtendedLeaseTest {
 
     private final CoordinatedCluster cluster = new CoordinatedCluster(1);

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @QuietNodes
+@Tag("component")
 class FencedLocksTest {
 
     private static final Duration LONG = Duration.ofHours(1);

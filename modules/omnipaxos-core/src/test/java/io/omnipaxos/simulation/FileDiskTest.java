@@ -19,10 +19,12 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a storage in files finds after whatever happened to its process, its machine and its disk. */
 @QuietNodes
+@Tag("component")
 class FileDiskTest {
 
     private static final FileStorageSettings SETTINGS = new FileStorageSettings(Path.of("data"), "simulated", 1, 4096);

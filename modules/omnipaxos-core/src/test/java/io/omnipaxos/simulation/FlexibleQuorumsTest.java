@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Seven nodes that elect with five and decide with three. */
 @QuietNodes
+@Tag("component")
 class FlexibleQuorumsTest {
 
     private static final int SEEDS = 20;

@@ -15,9 +15,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @QuietNodes
+@Tag("component")
 class ForcedReleaseTest {
 
     private static final String KEY = "a/%\nключ";

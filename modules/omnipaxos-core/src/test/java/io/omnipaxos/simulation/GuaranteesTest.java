@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** States how each documented guarantee is checked, and keeps that in step with the page of guarantees. */
+@Tag("component")
 class GuaranteesTest {
 
     private static final String FIRST_TABLE = "| guarantee |";

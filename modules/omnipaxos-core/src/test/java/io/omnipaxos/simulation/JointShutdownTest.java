@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes are told to shut down while one of them works under a name or a lock. */
 @QuietNodes
+@Tag("component")
 class JointShutdownTest {
 
     private static final String NAME = "bills";

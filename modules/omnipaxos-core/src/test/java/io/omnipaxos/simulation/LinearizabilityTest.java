@@ -8,8 +8,10 @@ import io.omnipaxos.simulation.Operation.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("component")
 class LinearizabilityTest {
 
     private final List<Call> calls = new ArrayList<>();

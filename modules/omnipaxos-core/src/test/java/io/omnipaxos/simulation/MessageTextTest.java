@@ -52,8 +52,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("component")
 class MessageTextTest {
 
     private static final Ballot BALLOT = new Ballot(1, 3, 0, 2);

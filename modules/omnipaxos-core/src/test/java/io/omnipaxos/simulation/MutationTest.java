@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * </ul>
  */
 @QuietNodes
+@Tag("component")
 class MutationTest {
 
     private static final long SEEDS = Long.getLong("seeds", FirstScenariosTest.SEEDS + RandomScenariosTest.SEEDS);

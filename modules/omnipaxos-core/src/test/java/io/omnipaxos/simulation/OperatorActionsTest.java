@@ -8,11 +8,13 @@ import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.simulation.SimulationSettings.Disks;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @QuietNodes
+@Tag("component")
 class OperatorActionsTest {
 
     private Simulation simulation = new Simulation(SimulationSettings.of(1, 3));

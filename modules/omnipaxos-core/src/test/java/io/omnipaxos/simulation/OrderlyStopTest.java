@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The leader of five nodes is stopped in order, and soon afterwards the one that it hands leadership over to. */
 @QuietNodes
+@Tag("component")
 class OrderlyStopTest {
 
     /** Until the successor leads. */

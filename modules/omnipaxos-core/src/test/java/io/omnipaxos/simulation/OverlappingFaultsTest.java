@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * <p>A case that takes 4.4 election timeouts is replayed. The slowest known one takes 5.3.
  */
 @QuietNodes
+@Tag("component")
 class OverlappingFaultsTest {
 
     /** In election timeouts, as stated in docs/internals/guarantees.md. */

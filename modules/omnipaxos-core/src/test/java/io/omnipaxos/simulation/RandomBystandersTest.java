@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @QuietNodes
+@Tag("component")
 class RandomBystandersTest {
 
     @Test

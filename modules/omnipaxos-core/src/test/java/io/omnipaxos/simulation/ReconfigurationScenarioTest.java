@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clusters of three, led by node 3, that change while commands are under way; safety is checked after every step. */
 @QuietNodes
+@Tag("component")
 class ReconfigurationScenarioTest {
 
     private static final int SEEDS = 20;

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @QuietNodes
+@Tag("component")
 class ResumptionTest {
 
     private static final List<Long> PIDS = List.of(1L, 2L, 3L);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.leadership.Leadership;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that never ends, on nodes that drain for 20 election timeouts, and for 50 when they shut down. */
 @QuietNodes
+@Tag("component")
 class ShutdownDrainTest {
 
     private static final String NAME = "bills";

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is left of files after the end of a process, a loss of power, and a sync that fails. */
+@Tag("component")
 class SimulatedFileSystemTest {
 
     private static final Path DIRECTORY = Path.of("data");

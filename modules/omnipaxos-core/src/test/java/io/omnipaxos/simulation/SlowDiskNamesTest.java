@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes share six names, and the leader writes five times a second while disks are slow. */
 @QuietNodes
+@Tag("component")
 class SlowDiskNamesTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 1);

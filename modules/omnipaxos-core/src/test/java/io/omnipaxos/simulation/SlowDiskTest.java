@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disks on which every sync is slow, while the leader writes five times a second. */
 @QuietNodes
+@Tag("component")
 class SlowDiskTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 3);

@@ -5,10 +5,12 @@ import static io.omnipaxos.simulation.Clusters.perform;
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @QuietNodes
+@Tag("component")
 class SlowSuccessorTest {
 
     @ParameterizedTest

@@ -7,12 +7,14 @@ import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.leadership.Leadership;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster of one member, with two spare nodes. */
 @QuietNodes
+@Tag("component")
 class SoleMemberTest {
 
     private final CoordinatedCluster cluster = new CoordinatedCluster(1, 1, 2);

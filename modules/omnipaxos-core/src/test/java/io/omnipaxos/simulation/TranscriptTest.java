@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * any scenario. Ballot 1.1@3 is number 1 of configuration 1, taken by node 3.
  */
 @QuietNodes
+@Tag("component")
 class TranscriptTest {
 
     private static final Path FILES = Path.of("src", "test", "resources", "transcripts");

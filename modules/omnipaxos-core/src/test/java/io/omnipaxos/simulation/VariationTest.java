@@ -3,8 +3,10 @@ package io.omnipaxos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("component")
 class VariationTest {
 
     private static final Scenario ORIGINAL = Scenario.parse("""

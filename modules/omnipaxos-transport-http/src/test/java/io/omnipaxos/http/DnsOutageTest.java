@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Node 1 has to reconnect to node 2 while name resolution does not work. */
 @Timeout(60)
+@Tag("component")
 class DnsOutageTest {
 
     private final HttpTransport two = Nodes.transport(Nodes.patient(Nodes.settings(2, null)), pid -> null);

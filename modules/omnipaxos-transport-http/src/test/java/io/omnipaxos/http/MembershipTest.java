@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members come and go while their transports run, over real connections. */
 @Timeout(60)
+@Tag("component")
 class MembershipTest {
 
     @RegisterExtension

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.omnipaxos.fixtures.Repository;
@@ -13,6 +14,7 @@ import io.omnipaxos.fixtures.Repository;
 @AnalyzeClasses(
         packages = {"io.omnipaxos.http", "io.omnipaxos.spring.http"},
         importOptions = TransportArchitectureTest.OnlyTheLibrary.class)
+@ArchTag("component")
 class TransportArchitectureTest {
 
     @ArchTest

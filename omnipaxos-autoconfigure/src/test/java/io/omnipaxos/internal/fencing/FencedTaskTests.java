@@ -49,6 +49,7 @@ class FencedTaskTests {
     private final ApplicationContextRunner application = Applications.on(database, leadership);
 
     @Test
+    @Tag("feature")
     void aTransactionIsRefusedOnceASuccessorHasRaisedTheFence() {
         application.withBean(Relay.class).run(context -> {
             Relay relay = context.getBean(Relay.class);

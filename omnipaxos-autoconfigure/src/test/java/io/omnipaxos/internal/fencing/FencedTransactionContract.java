@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -159,6 +160,7 @@ abstract class FencedTransactionContract {
     }
 
     @Test
+    @Tag("feature")
     void formerLeaderCannotBeginATransaction() {
         work.withoutTransaction(() -> {
             elect();

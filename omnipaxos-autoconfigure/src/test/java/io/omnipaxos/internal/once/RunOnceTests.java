@@ -29,6 +29,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.ApplicationArguments;
@@ -143,6 +144,7 @@ class RunOnceTests {
     }
 
     @Test
+    @Tag("feature")
     void runsAgainOnlyAfterAFailureOrWhenForgotten() {
         assertThatIllegalStateException().isThrownBy(() -> work.plain(RunOnceTests::fail));
         assertThat(records.unfinished())

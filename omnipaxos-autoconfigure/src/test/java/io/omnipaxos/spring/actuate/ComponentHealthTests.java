@@ -8,6 +8,7 @@ import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosHealthAutoConfiguration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -23,6 +24,7 @@ class ComponentHealthTests {
     }
 
     @Test
+    @Tag("feature")
     void indicatorNamesAFailedBean() {
         new ApplicationContextRunner()
                 .withConfiguration(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.spring.dashboard.DashboardActions;
 import io.omnipaxos.spring.dashboard.DashboardController;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ class DashboardAutoConfigurationTests {
     }
 
     @Test
+    @Tag("feature")
     void isSwitchedOnInBothKindsOfWebApplications() {
         servlet.withPropertyValues(ON).run(context -> assertThat(context).hasSingleBean(DashboardController.class));
         reactive.withPropertyValues(ON).run(context -> assertThat(context).hasSingleBean(DashboardController.class));

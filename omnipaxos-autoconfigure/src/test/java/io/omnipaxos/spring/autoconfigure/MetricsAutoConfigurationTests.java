@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -58,6 +59,7 @@ class MetricsAutoConfigurationTests {
             .withBean(MeterRegistry.class, SimpleMeterRegistry::new);
 
     @Test
+    @Tag("feature")
     void measuresWhatTheNodeDoes() {
         contextRunner.run(context -> {
             MeterRegistry meters = context.getBean(MeterRegistry.class);

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ class PeerSecurityTests {
     }
 
     @Test
+    @Tag("feature")
     void takesKeyAndTrustFromTheBundleAndBothSecretsFromTheProperties() {
         node.withPropertyValues(bundle("peers"))
                 .withPropertyValues(

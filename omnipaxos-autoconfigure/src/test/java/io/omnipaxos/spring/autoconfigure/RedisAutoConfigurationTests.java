@@ -36,6 +36,7 @@ class RedisAutoConfigurationTests {
             .withUserConfiguration(TestNodes.class);
 
     @Test
+    @Tag("feature")
     void thereAreFencedOperationsThatAskWhoLeadsBeforeTheyConnect() {
         contextRunner.run(context -> {
             assertThat(context).hasSingleBean(FencedRedisOperations.class);

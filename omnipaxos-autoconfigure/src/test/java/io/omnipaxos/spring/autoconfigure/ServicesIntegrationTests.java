@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,7 @@ class ServicesIntegrationTests {
     }
 
     @Test
+    @Tag("feature")
     void oneBeanRegistersAService() {
         runner.withBean(Service.class, () -> new CounterService(100, 5, "counting"))
                 .run(context -> {

@@ -41,6 +41,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -215,6 +216,7 @@ abstract class DatabaseModeContract {
     }
 
     @Test
+    @Tag("feature")
     void aReplicaTakesTheNameThatItPrefersAndLocksExcludeEachOther() throws InterruptedException {
         ConfigurableApplicationContext first =
                 start("omnipaxos.names.rebalance-interval=100ms").context();

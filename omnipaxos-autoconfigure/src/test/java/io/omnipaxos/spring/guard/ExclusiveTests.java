@@ -44,6 +44,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -132,6 +133,7 @@ class ExclusiveTests {
     }
 
     @Test
+    @Tag("feature")
     void noUpdateIsLost() {
         IntStream.range(0, 200)
                 .mapToObj(each -> executor.submitCompletable(() -> orders.transactional(1, ExclusiveTests::increment)))

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ class NamedLeadershipTests {
     private final ApplicationContextRunner billing = runner.withBean(Billing.class);
 
     @Test
+    @Tag("feature")
     void aMethodRunsOnlyUnderItsOwnName() {
         billing.withPropertyValues("omnipaxos.names.excluded=reports").run(context -> {
             held(context, "invoices");

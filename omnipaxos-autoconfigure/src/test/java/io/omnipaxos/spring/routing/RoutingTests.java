@@ -426,6 +426,7 @@ class RoutingTests {
     }
 
     @Test
+    @Tag("feature")
     void theAnswerOfTheLeaderIsPassedOnWhateverItsStatus() throws Exception {
         assertThat(send(get("/fail")).statusCode()).isEqualTo(409);
         assertThat(send(get("/gone-elsewhere")).headers().firstValue("Location"))

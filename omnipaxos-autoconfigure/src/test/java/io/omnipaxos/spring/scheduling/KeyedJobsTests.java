@@ -70,6 +70,7 @@ class KeyedJobsTests {
     }
 
     @Test
+    @Tag("feature")
     void keysAreAddedOperatedAndRemovedAtRunTime() {
         node.withPropertyValues("omnipaxos.scheduling.key-removal-delay=1s").run(context -> {
             KeyedJobs keyedJobs = context.getBean(KeyedJobs.class);

@@ -86,6 +86,7 @@ class ScheduledJobsTests {
     }
 
     @Test
+    @Tag("feature")
     void aCronJobIsRecordedAndKnowsItsScheduledTime() {
         start(Billing.class);
 

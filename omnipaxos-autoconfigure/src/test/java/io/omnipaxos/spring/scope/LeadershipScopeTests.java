@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -53,6 +54,7 @@ class LeadershipScopeTests {
             contexts.withPropertyValues("omnipaxos.enabled=false").withBean(FakeLeadership.class, FakeLeadership::new);
 
     @Test
+    @Tag("feature")
     void eachLeadershipHasABeanOfItsOwn() {
         told.run(context -> {
             elect(context, 5);

@@ -76,6 +76,7 @@ class ElectionExampleTests {
     }
 
     @Test
+    @Tag("feature")
     void theThreeNodesOfTheReadmeElectALeaderAndReplaceIt(CapturedOutput output) throws Exception {
         List<Class<?>> beans = compile(README);
         Path yaml = write("application.yml", ReadmeTests.blocks(README, "yaml").get(0));
@@ -124,6 +125,7 @@ class ElectionExampleTests {
     }
 
     @Test
+    @Tag("feature")
     void theBeansOfTheGuideRunInTheDatabaseModeOfTheReadme(CapturedOutput output) throws Exception {
         List<Class<?>> beans = new ArrayList<>(compile(GUIDE));
         beans.add(Database.class);

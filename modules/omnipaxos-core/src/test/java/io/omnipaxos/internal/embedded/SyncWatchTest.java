@@ -7,8 +7,10 @@ import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.time.Duration;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("component")
 class SyncWatchTest {
 
     private final SyncWatch watch = new SyncWatch(Duration.ofNanos(10));

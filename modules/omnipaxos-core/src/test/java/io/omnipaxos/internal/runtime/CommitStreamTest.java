@@ -28,11 +28,13 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a subscriber to the commands of a node gets, and how it ends. */
 @Timeout(120)
+@Tag("component")
 class CommitStreamTest {
 
     private static final LeadershipEntry LEADERSHIP = new LeadershipEntry(new Ballot(1, 1, 0, 1));

@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How much is kept in memory, and how much is read and written for how much. */
+@Tag("component")
 class BoundedWorkTest {
 
     private static final FileStorageSettings SETTINGS = new FileStorageSettings(Path.of("data"), "cluster", 1, 1 << 20);

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records that disappear from the end of the log after they were synced. */
+@Tag("component")
 class LostTailTest {
 
     private static final FileStorageSettings SETTINGS =

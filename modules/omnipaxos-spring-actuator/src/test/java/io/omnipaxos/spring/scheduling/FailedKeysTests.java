@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** The causes of failed keys, and the rerun of all of them. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("component")
 class FailedKeysTests {
 
     private static final String JOB = KeyedCluster.JOB;

@@ -35,6 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A job runs on time, or its status, the log and a shipped alert say why it does not. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("component")
 class JobPromiseTests {
 
     private static final UnaryOperator<SimulatedNode> MINUTELY = node -> node.cron("0 * * * * *");

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 /** What could lose or repeat the time of a key. Virtual time begins at 00:00:00, and keys are removed after a minute. */
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("deprecation")
+@Tag("component")
 class KeyEdgeCaseTests {
 
     private static final String JOB = KeyedCluster.JOB;

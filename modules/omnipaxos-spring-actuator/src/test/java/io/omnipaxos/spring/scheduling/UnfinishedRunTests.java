@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job that runs each minute, whose first run, at 00:01:00, meets an outage or loses its token. */
+@Tag("component")
 class UnfinishedRunTests {
 
     private static final List<UnaryOperator<SimulatedNode>> SCHEDULES = List.of(

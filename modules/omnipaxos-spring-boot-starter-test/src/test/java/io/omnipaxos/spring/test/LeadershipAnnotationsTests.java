@@ -9,12 +9,14 @@ import io.omnipaxos.spring.test.unserved.Annotated.Caller;
 import io.omnipaxos.spring.test.unserved.Annotated.ForgottenJob;
 import io.omnipaxos.spring.test.unserved.Annotated.ServedJob;
 import io.omnipaxos.spring.test.unserved.Annotated.WholeClass;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 
+@Tag("feature")
 class LeadershipAnnotationsTests {
 
     private static final String PACKAGE = "io.omnipaxos.spring.test.unserved";

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.springframework.context.annotation.Import;
 @SpringBootTest(classes = UsedByWorkTests.Application.class, properties = "omnipaxos.handover.drain-timeout=10m")
 @AutoConfigureTestLeadership
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("feature")
 class UsedByWorkTests {
 
     private static final List<String> EVENTS = new CopyOnWriteArrayList<>();

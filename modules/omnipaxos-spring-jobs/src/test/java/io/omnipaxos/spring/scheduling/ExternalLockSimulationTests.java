@@ -28,6 +28,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Jobs whose method has only the lock of another library. The timer of the first node fires first, and the second node leads. */
+@Tag("component")
 class ExternalLockSimulationTests {
 
     private static final String MINUTELY = "0 * * * * *";

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** A job that the cluster's leader and the holder of a name both declare, as in a deployment that changes its name. */
 @SuppressWarnings("deprecation")
+@Tag("component")
 class JobMoveSimulationTests {
 
     private static final String MINUTELY = "0 * * * * *";

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reruns, cancellation, shared times, changes of the name and of the feature level together, in virtual time. */
 @SuppressWarnings("deprecation")
+@Tag("component")
 class JobSafetyTests {
 
     private static final String MINUTELY = "0 * * * * *";

@@ -36,6 +36,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 /** Which times start in which order, and how the others are accounted for, in virtual time. */
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("deprecation")
+@Tag("component")
 class JobTimingTests {
 
     private static final String MINUTELY = "0 * * * * *";

@@ -7,9 +7,11 @@ import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A key moves between nodes that list different schedules for it. Virtual time begins at 00:00:00. */
+@Tag("component")
 class KeyDisagreementTests {
 
     private final KeyedCluster keys = new KeyedCluster(Duration.ofMillis(500));

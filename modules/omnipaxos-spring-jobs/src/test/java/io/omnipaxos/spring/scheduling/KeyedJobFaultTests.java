@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Keys change at random while nodes crash, pause, lose writes, and list late or not at all. Clocks are up to two seconds wrong. */
+@Tag("component")
 class KeyedJobFaultTests {
 
     private static final int STABLE_KEYS = 3;

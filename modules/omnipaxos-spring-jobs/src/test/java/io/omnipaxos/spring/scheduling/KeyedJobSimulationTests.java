@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -26,6 +27,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 /** Keyed jobs in virtual time, which begins at 00:00:00. Keys are listed every five seconds, and removed after a minute. */
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("deprecation")
+@Tag("component")
 class KeyedJobSimulationTests {
 
     private final KeyedCluster keys = new KeyedCluster(Duration.ofMillis(500));

@@ -37,6 +37,7 @@ import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 
 /** Jobs sleep between their times, and many due ones share a scheduler. */
 @SuppressWarnings("deprecation")
+@Tag("component")
 class ManyJobsTests {
 
     private static final String NIGHTLY = "0 0 3 * * *";

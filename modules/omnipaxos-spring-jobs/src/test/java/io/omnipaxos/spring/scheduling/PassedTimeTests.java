@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Times that are passed over around queued calls, wrong clocks, backlogs and outages, in virtual time. */
+@Tag("component")
 class PassedTimeTests {
 
     private static final String EVERY_TEN_SECONDS = "*/10 * * * * *";

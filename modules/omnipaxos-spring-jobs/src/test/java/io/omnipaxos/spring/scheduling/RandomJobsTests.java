@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link RandomJobScenario}. {@code -Dseed=} runs one seed and shows its whole transcript, and {@code -Dfrom=} sets the first. */
+@Tag("component")
 class RandomJobsTests {
 
     static final int SEEDS = 400;

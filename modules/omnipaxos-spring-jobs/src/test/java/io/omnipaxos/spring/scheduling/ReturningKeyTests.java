@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.omnipaxos.service.job.PassedTimes;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A key is removed and listed again while it still has its record. Virtual time begins at 00:00:00. */
+@Tag("component")
 class ReturningKeyTests {
 
     private final KeyedCluster keys = new KeyedCluster(Duration.ofMillis(500));

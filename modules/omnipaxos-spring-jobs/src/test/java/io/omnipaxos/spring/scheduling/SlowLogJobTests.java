@@ -11,9 +11,11 @@ import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Jobs on a log whose writes take longer than their interval, in virtual time. */
+@Tag("component")
 class SlowLogJobTests {
 
     private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:00Z", Duration.ofMillis(250));

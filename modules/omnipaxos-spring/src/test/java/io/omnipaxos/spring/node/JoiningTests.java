@@ -46,6 +46,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -58,6 +59,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 /** Node 4 joins nodes 1, 2 and 3, which are in configuration 6. */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("component")
 class JoiningTests {
 
     private static final String SECRET = "a secret of some length";

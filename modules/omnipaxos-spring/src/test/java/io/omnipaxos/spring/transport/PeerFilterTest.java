@@ -67,6 +67,7 @@ import org.springframework.web.filter.ForwardedHeaderFilter;
 
 /** Nodes 1 and 2 on one Tomcat, each under a context path, as if each were an application. */
 @Timeout(60)
+@Tag("component")
 class PeerFilterTest {
 
     @TempDir

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificates that become invalid while nodes run. A resumed TLS session does not consult the trust manager. */
 @Timeout(120)
+@Tag("component")
 class CertificateValidationTest {
 
     @RegisterExtension

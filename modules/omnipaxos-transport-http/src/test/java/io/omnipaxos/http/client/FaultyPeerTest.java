@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -57,6 +58,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = "threads and log", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
+@Tag("component")
 class FaultyPeerTest {
 
     private final WireMockServer peer = new WireMockServer(options().dynamicPort());

@@ -19,12 +19,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the manual's example as three processes. */
 @Timeout(180)
+@Tag("component")
 class PlainNodeTest {
 
     private static final Pattern TOKEN = Pattern.compile("leading with token (\\d+)\\R");

@@ -8,9 +8,11 @@ import io.omnipaxos.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** While a cluster is updated node by node, nodes of the first release read what is written here, and the other way round. */
+@Tag("component")
 class FirstReleaseTest {
 
     private final MessageCodec codec = new MessageCodec(1_000_000);

@@ -13,6 +13,7 @@ import io.omnipaxos.message.ReplicationMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes of each release and of this version understand each other's messages, so that one can be updated after the other. */
 @ParameterizedClass
 @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+@Tag("component")
 class RecordedMessagesTest {
 
     private final MessageCodec codec = new MessageCodec(RecordedMessages.MAX_BYTES);

@@ -30,11 +30,13 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Strangers at the own port of node 1. */
 @Timeout(60)
+@Tag("component")
 class PeerServerTest {
 
     private final Inbox inbox = new Inbox();

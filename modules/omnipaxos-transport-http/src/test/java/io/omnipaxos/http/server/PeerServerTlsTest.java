@@ -39,6 +39,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /** Node 2 serves TLS alone; node 1 has a key of its own, and each trusts the other's certificate. */
 @Timeout(120)
+@Tag("component")
 class PeerServerTlsTest {
 
     @TempDir
