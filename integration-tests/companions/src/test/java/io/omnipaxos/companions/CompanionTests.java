@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.example.mapper.OwnMapperApplication;
 import org.junit.jupiter.api.Test;
 
-/** One application for every build; {@link DataCompanionTests} and {@link WebCompanionTests} have the others. */
+/** One application for the default build; {@link DataCompanionTests} and {@link WebCompanionTests} have the others. */
 class CompanionTests {
 
     @Test
