@@ -18,8 +18,12 @@ public interface LeadershipView {
 
     /** Returns the view of a leadership. It does not bypass a decorator, a proxy or a spy of the application. */
     static LeadershipView of(Leadership leadership) {
-        boolean intercepted = Proxy.isProxyClass(leadership.getClass()) || ForwardingLeadership.isCopy(leadership);
-        return leadership instanceof LeadershipView own && !intercepted ? own : new LeadershipAdapter(leadership);
+        if (leadership instanceof ForwardingLeadership forwarding) {
+            return ForwardingLeadership.viewOf(forwarding);
+        }
+        return leadership instanceof LeadershipView own && !Proxy.isProxyClass(leadership.getClass())
+                ? own
+                : new LeadershipAdapter(leadership);
     }
 
     /** As {@link Leadership#isLeader}. */
