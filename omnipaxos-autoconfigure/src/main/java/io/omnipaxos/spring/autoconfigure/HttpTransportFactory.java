@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.spring.node.TransportFactory;
 import io.omnipaxos.spring.transport.HttpTransport;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Makes the HTTP transport of each start of the node, with a server of its own if there is a port for peers, and knows
@@ -23,7 +23,7 @@ import org.springframework.context.SmartLifecycle;
  *
  * <p>That port takes no more requests once the application ends, while its last ones may still write.
  */
-final class HttpTransportFactory implements TransportFactory, SmartLifecycle {
+final class HttpTransportFactory extends AbstractLifecycle implements TransportFactory {
 
     /** Stopped just before Boot's web servers begin to wait for the end of their requests. */
     private static final int PHASE = Integer.MAX_VALUE - 1024 + 1;
@@ -32,7 +32,6 @@ final class HttpTransportFactory implements TransportFactory, SmartLifecycle {
     private final @Nullable Integer port;
     private final @Nullable InetAddress address;
     private volatile @Nullable HttpTransport present;
-    private volatile boolean running;
 
     /**
      * @param transports makes a transport that was never started
@@ -46,22 +45,12 @@ final class HttpTransportFactory implements TransportFactory, SmartLifecycle {
     }
 
     @Override
-    public void start() {
-        running = true;
-    }
-
-    @Override
     public void stop() {
-        running = false;
+        super.stop();
         HttpTransport transport = present;
         if (port == null && transport != null) {
             transport.ask();
         }
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +11,6 @@ import org.springframework.beans.factory.support.AbstractBeanFactory;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
 
@@ -20,7 +20,7 @@ import org.springframework.core.Ordered;
  *
  * <p>The election is not delayed. The refresh may in turn wait for a callback, so the delay is limited.
  */
-final class RefreshGate implements SmartLifecycle, ApplicationListener<ApplicationStartedEvent>, Ordered {
+final class RefreshGate extends AbstractLifecycle implements ApplicationListener<ApplicationStartedEvent>, Ordered {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(RefreshGate.class);
 
@@ -33,8 +33,6 @@ final class RefreshGate implements SmartLifecycle, ApplicationListener<Applicati
     private final ConfigurableApplicationContext context;
     private final Thread refreshing = Thread.currentThread();
     private final CountDownLatch open = new CountDownLatch(1);
-
-    private volatile boolean running;
 
     RefreshGate(ConfigurableApplicationContext context) {
         this.context = context;
@@ -68,7 +66,7 @@ final class RefreshGate implements SmartLifecycle, ApplicationListener<Applicati
     /** Only Spring Boot publishes an event after the refresh. Without it, a listener that is added this late comes last. */
     @Override
     public void start() {
-        running = true;
+        super.start();
         if (open.getCount() > 0 && !context.containsLocalBean("springApplicationArguments")) {
             context.addApplicationListener(event -> {
                 if (event instanceof ContextRefreshedEvent && event.getSource() == context) {
@@ -88,13 +86,8 @@ final class RefreshGate implements SmartLifecycle, ApplicationListener<Applicati
     /** The handover of a context whose refresh has failed waits for the callbacks. */
     @Override
     public void stop() {
-        running = false;
+        super.stop();
         open.countDown();
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     @Override

@@ -1,18 +1,17 @@
 package io.omnipaxos.internal.adapters;
 
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 
 /** Pauses pollers until their lifecycle phase has stopped them, so that they poll again after a restart. */
-public final class PausedPollers implements SmartLifecycle {
+public final class PausedPollers extends AbstractLifecycle {
 
     /** The default of Spring Integration. A poller in a lower phase is meant to run for longer. */
     static final int POLLER_PHASE = Integer.MAX_VALUE / 2;
 
     private final Map<AbstractPollingEndpoint, Long> messagesPerPoll = new ConcurrentHashMap<>();
-    private volatile boolean running;
 
     /** Unlike a stop, this also ends a batch between two messages. */
     void pause(AbstractPollingEndpoint poller) {
@@ -23,20 +22,10 @@ public final class PausedPollers implements SmartLifecycle {
     }
 
     @Override
-    public void start() {
-        running = true;
-    }
-
-    @Override
     public void stop() {
-        running = false;
+        super.stop();
         messagesPerPoll.forEach(AbstractPollingEndpoint::setMaxMessagesPerPoll);
         messagesPerPoll.clear();
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     @Override

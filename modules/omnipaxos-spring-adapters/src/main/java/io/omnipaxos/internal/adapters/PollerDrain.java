@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.adapters;
 
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import io.omnipaxos.lock.FencedLocks;
 import java.time.Duration;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.endpoint.PollingConsumer;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
@@ -18,7 +18,7 @@ import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
  * makes that unlikely, but a poller that uses the lock registry spends most of its time within a message. Has no effect unless the
  * registry was used.
  */
-public final class PollerDrain implements SmartLifecycle {
+public final class PollerDrain extends AbstractLifecycle {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PollerDrain.class);
 
@@ -30,22 +30,16 @@ public final class PollerDrain implements SmartLifecycle {
 
     private final ConfigurableListableBeanFactory beans;
     private final PausedPollers paused;
-    private volatile boolean running;
 
     public PollerDrain(ConfigurableListableBeanFactory beans, PausedPollers paused) {
         this.beans = beans;
         this.paused = paused;
     }
 
-    @Override
-    public void start() {
-        running = true;
-    }
-
     /** Consumers are paused last, and only if one of them uses the registry, because a queue in memory loses what they leave in it. */
     @Override
     public void stop() {
-        running = false;
+        super.stop();
         if (registryThreads().findAny().isEmpty()) {
             return;
         }
@@ -111,11 +105,6 @@ public final class PollerDrain implements SmartLifecycle {
         return Stream.of(stack)
                 .anyMatch(frame -> frame.getClassName().equals(type.getName())
                         && frame.getMethodName().equals(method));
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     @Override

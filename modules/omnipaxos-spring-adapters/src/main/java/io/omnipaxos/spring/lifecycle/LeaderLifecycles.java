@@ -3,6 +3,7 @@ package io.omnipaxos.spring.lifecycle;
 import io.omnipaxos.internal.lifecycle.LifecycleGroup;
 import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextStartedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -29,8 +29,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Starts, supervises and stops the leader-only components of one application context. Uses no leadership while there are none. */
 @Order(Ordered.HIGHEST_PRECEDENCE) // Before event listeners that may throw.
-public final class LeaderLifecycles
-        implements SmartLifecycle, ApplicationListener<ContextStartedEvent>, DisposableBean {
+public final class LeaderLifecycles extends AbstractLifecycle
+        implements ApplicationListener<ContextStartedEvent>, DisposableBean {
 
     private final ConfigurableListableBeanFactory beanFactory;
     private final LeadershipResolver leaderships;
@@ -47,7 +47,6 @@ public final class LeaderLifecycles
     private final ContextStarts contextStarts;
 
     private volatile List<ComponentProblem.Source> otherSources = List.of();
-    private volatile boolean running;
 
     /** The context has begun to stop components, which it does in their own phases. */
     private volatile boolean contextStopping;
@@ -86,7 +85,7 @@ public final class LeaderLifecycles
 
     private LifecycleGroup group(Key key) {
         LifecycleGroup group = groups.computeIfAbsent(key, this::createGroup);
-        if (running) {
+        if (isRunning()) {
             subscribe(key, group);
         }
         return group;
@@ -104,7 +103,7 @@ public final class LeaderLifecycles
     private LifecycleGroup createGroup(Key key) {
         return new LifecycleGroup(
                 SingletonSupplier.of(() -> leaderships.get(key.name())),
-                () -> running && (key.usedByWork() || !contextStopping),
+                () -> isRunning() && (key.usedByWork() || !contextStopping),
                 executor);
     }
 
@@ -132,20 +131,15 @@ public final class LeaderLifecycles
         otherSources = beanFactory.getBeanProvider(ComponentProblem.Source.class, false).stream()
                 .toList();
         contextStopping = false;
-        running = true;
+        super.start();
         groups.forEach(this::subscribe);
         groups.values().forEach(LifecycleGroup::reconcile);
     }
 
     @Override
     public void stop() {
-        running = false;
+        super.stop();
         groups.descendingMap().values().forEach(LifecycleGroup::reconcile);
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     /** Directly before the node becomes a candidate. */

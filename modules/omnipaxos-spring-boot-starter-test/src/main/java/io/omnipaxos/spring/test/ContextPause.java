@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.test;
 
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
@@ -17,7 +18,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextStartedEvent;
@@ -26,7 +26,7 @@ import org.springframework.context.event.ContextStartedEvent;
  * Lets a single node continue as it was when Spring's test cache paused its context. To the node that is an outage: it would run or
  * report the times in between during the next test, which could also begin before the node has its names again.
  */
-final class ContextPause implements SmartLifecycle, ApplicationListener<ApplicationContextEvent> {
+final class ContextPause extends AbstractLifecycle implements ApplicationListener<ApplicationContextEvent> {
 
     static final String BEAN_NAME = "omniPaxosTestContextPause";
 
@@ -34,7 +34,6 @@ final class ContextPause implements SmartLifecycle, ApplicationListener<Applicat
 
     private final ConfigurableApplicationContext context;
 
-    private volatile boolean running;
     private volatile boolean closing;
     private volatile List<String> pausedJobs = List.of();
     private volatile List<String> heldNames = List.of();
@@ -49,13 +48,13 @@ final class ContextPause implements SmartLifecycle, ApplicationListener<Applicat
         ConfigurableListableBeanFactory beans = context.getBeanFactory();
         for (String candidacy : beans.getBeanNamesForType(NodeCandidacy.class, false, false)) {
             beans.registerDependentBean(candidacy, BEAN_NAME);
-            running = true;
+            super.start();
         }
     }
 
     @Override
     public void stop() {
-        running = false;
+        super.stop();
         BeanLeadership leadership =
                 context.getBeanProvider(BeanLeadership.class).getIfUnique();
         if (closing || leadership == null || !leadership.isLeader() || !LeaderBeforeTests.isAlone(context)) {
@@ -79,11 +78,6 @@ final class ContextPause implements SmartLifecycle, ApplicationListener<Applicat
                     .toList();
             operate(ScheduledJobs::pause);
         });
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     @Override

@@ -48,7 +48,7 @@ import org.springframework.core.SpringProperties;
  * unlock. It then waits up to ten seconds each for a disk write, a command and a snapshot in progress, and up to the
  * revoke timeout for callbacks.
  */
-public final class NodeLifespan implements SmartLifecycle, SmartApplicationListener {
+public final class NodeLifespan extends AbstractLifecycle implements SmartApplicationListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLifespan.class);
 
@@ -77,7 +77,6 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     /** When the context began to stop or close, by {@link System#nanoTime}. */
     private volatile @Nullable Long shutdownBegan;
 
-    private volatile boolean running;
     private volatile boolean refreshed;
     private volatile boolean closing;
     private volatile boolean ending;
@@ -196,7 +195,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     }
 
     private void startOnDemand(Managed own) {
-        if (!refreshed && !running && isTrainingRun()) {
+        if (!refreshed && !isRunning() && isTrainingRun()) {
             throw new AppendException(
                     AppendException.Outcome.NO_LEADER,
                     "the node does not start during AOT processing, or before the context exits or takes a checkpoint on"
@@ -405,7 +404,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
 
     @Override
     public synchronized void start() {
-        running = true;
+        super.start();
         lifecycleThread = Thread.currentThread();
         if (stage == Stage.ENDED) {
             stage = Stage.IDLE;
@@ -415,7 +414,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
     /** A context that closes, or has failed to start, keeps its node until it destroys the beans. */
     @Override
     public void stop() {
-        running = false;
+        super.stop();
         boolean destroys = closing || !refreshed;
         if (destroys) {
             orderDestruction();
@@ -423,11 +422,6 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         if (!destroys || getPhase() != Integer.MIN_VALUE) {
             end();
         }
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     /** The first phase, unless the node needs a bean that starts and stops itself, such as a Redis connection factory. */
@@ -465,7 +459,7 @@ public final class NodeLifespan implements SmartLifecycle, SmartApplicationListe
         }
         closing = true;
         lifecycleThread = Thread.currentThread();
-        if (running) {
+        if (isRunning()) {
             // The rest follows in this bean's phase. Now it would compete with the handover for the processor.
             return;
         }

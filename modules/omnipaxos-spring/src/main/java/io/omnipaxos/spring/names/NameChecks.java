@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.names;
 
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.spring.OmniPaxosStartupException;
@@ -13,10 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 
 /** Reports misspelt names, after the application has declared its own and before the node becomes a candidate. */
-public final class NameChecks implements SmartLifecycle {
+public final class NameChecks extends AbstractLifecycle {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(NameChecks.class);
 
@@ -25,7 +25,6 @@ public final class NameChecks implements SmartLifecycle {
     private final Leaderships leaderships;
     private final Map<String, List<String>> configured;
     private final Predicate<String> keyedJobs;
-    private volatile boolean running;
 
     /** @param configured the names that each property lists */
     public NameChecks(Leaderships leaderships, Map<String, List<String>> configured) {
@@ -69,7 +68,7 @@ public final class NameChecks implements SmartLifecycle {
         if (!faults.isEmpty()) {
             throw new OmniPaxosStartupException(faults);
         }
-        running = true;
+        super.start();
     }
 
     /** Not an error, because the application may declare the name later. */
@@ -85,16 +84,6 @@ public final class NameChecks implements SmartLifecycle {
 
     private static String normalized(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[-_.\\s]", "");
-    }
-
-    @Override
-    public void stop() {
-        running = false;
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.node;
 
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import io.omnipaxos.internal.node.NodeLifespan;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
@@ -12,13 +12,12 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  *
  * <p>Not when the application is ready: a runner that waits for leadership would wait for ever.
  */
-public final class NodeCandidacy implements SmartLifecycle {
+public final class NodeCandidacy extends AbstractLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCandidacy.class);
 
     private final RestartableNode node;
     private final boolean participates;
-    private volatile boolean running;
 
     /**
      * Does nothing yet.
@@ -38,7 +37,7 @@ public final class NodeCandidacy implements SmartLifecycle {
         } else {
             LOG.info("This node votes and holds the log, but never leads: omnipaxos.participate is false");
         }
-        running = true;
+        super.start();
     }
 
     @Override
@@ -48,17 +47,12 @@ public final class NodeCandidacy implements SmartLifecycle {
 
     @Override
     public void stop(Runnable callback) {
-        running = false;
+        super.stop();
         // Until somebody leads, this application can still pass on what is asked of a leader.
         CompletableFuture<Void> unused = node.handOver()
                 .thenCompose(handedOver ->
                         handedOver ? node.takenOver() : node.takenOver().thenCompose(taken -> node.leaderDrained()))
                 .whenComplete((taken, failure) -> callback.run());
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     /** The wait for an adopted job must not delay the web server's graceful shutdown, or add to the wait of the scheduler. */

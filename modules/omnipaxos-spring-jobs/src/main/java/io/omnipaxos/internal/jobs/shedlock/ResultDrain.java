@@ -1,35 +1,24 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
 import io.omnipaxos.internal.jobs.NodeJobs;
+import io.omnipaxos.internal.node.AbstractLifecycle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /** Lets a shutdown wait for the results of adopted runs, which would otherwise be reported as interrupted. Thread-safe. */
-final class ResultDrain implements SmartLifecycle {
+final class ResultDrain extends AbstractLifecycle {
 
     private static final long POLL_MILLIS = 20;
 
     private final NodeJobs node;
     private final boolean needsWebServer;
 
-    private volatile boolean running = true;
-
     ResultDrain(NodeJobs node, boolean needsWebServer) {
         this.node = node;
         this.needsWebServer = needsWebServer;
-    }
-
-    @Override
-    public void start() {
-        running = true;
-    }
-
-    @Override
-    public void stop() {
-        running = false;
+        start();
     }
 
     @Override
@@ -46,11 +35,6 @@ final class ResultDrain implements SmartLifecycle {
         } else {
             callback.run();
         }
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     /** In the phase of Spring's scheduler, the two waits do not add up. */
