@@ -51,22 +51,6 @@ public record Report(
                 replacedDisks + other.replacedDisks);
     }
 
-    Report withFaults(long injected) {
-        return new Report(
-                runs,
-                virtualNanos,
-                events,
-                messages,
-                injected,
-                leaderships,
-                operations,
-                acknowledged,
-                entries,
-                restores,
-                reconfigurations,
-                replacedDisks);
-    }
-
     @Override
     public String toString() {
         return String.format(

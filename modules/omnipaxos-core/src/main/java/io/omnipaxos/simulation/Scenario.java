@@ -87,10 +87,8 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
         Simulation simulation = plan.stream().anyMatch(action -> action.kind().needsOperator())
                 ? new OperatedRun(settings).play(plan).finish()
                 : runUnattended(new Simulation(settings));
-        return simulation
-                .report()
-                .withFaults(
-                        plan.stream().filter(action -> action.kind().isFault()).count());
+        return simulation.report(
+                plan.stream().filter(action -> action.kind().isFault()).count());
     }
 
     /** Unlike other faults, a stall cannot be ended early. */

@@ -247,12 +247,16 @@ public final class Simulation {
 
     /** What was counted so far. */
     public Report report() {
+        return report(0);
+    }
+
+    Report report(long injectedFaults) {
         return new Report(
                 1,
                 timeline.now(),
                 timeline.eventCount(),
                 network.messages(),
-                0,
+                injectedFaults,
                 leaderships(),
                 clients.operations(),
                 sum(Invariants::acknowledgedCount),

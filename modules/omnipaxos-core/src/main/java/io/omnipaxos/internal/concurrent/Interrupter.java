@@ -77,8 +77,7 @@ public final class Interrupter {
     }
 
     private static void inBackground(Runnable action) {
-        Thread sender = new Thread(null, action, "omnipaxos-interrupt", 0, false);
-        sender.setDaemon(true);
+        Thread sender = Daemons.isolatedThread("omnipaxos-interrupt", action);
         try {
             sender.start();
         } catch (OutOfMemoryError noThread) {

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.tenure;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.work.CallbackProgress;
 import io.omnipaxos.internal.tenure.work.StoppableCall;
@@ -237,9 +238,8 @@ public final class CallbackQueue {
     }
 
     private void continueOnSpareThread() {
-        Thread spare = new Thread(this::drain, "omnipaxos-spare-callbacks");
+        Thread spare = Daemons.thread("omnipaxos-spare-callbacks", this::drain);
         spare.setContextClassLoader(abandoned.get(0).execution().thread().getContextClassLoader());
-        spare.setDaemon(true);
         spare.start();
     }
 

@@ -25,9 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
@@ -60,14 +58,10 @@ public final class LeadershipCallbacks implements LeadershipListener {
     private final Executor latecomers;
     private final Supplier<Activities> activities;
     private final TenureScope scope;
-    private final LongAdder failures;
-    private final AtomicBoolean suspended;
-    private final AtomicReference<Runnable> gate;
+    private final Shared shared;
     private final SuspendableListener dispatcher;
 
     private final CallbackTasks tasks;
-    private final AtomicReference<OverdueCallbacks> overdue;
-    private final AtomicReference<Preparations> preparations;
     private volatile @Nullable CallbackQueue queue;
 
     /** Counts the calls that are due, but have not had their turn in the queue. */
@@ -78,12 +72,12 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     private final ElectedBeans electedBeans = new ElectedBeans();
 
-    /** Guards the fields below; held for moments only. */
+    /** Guards the fields below. It is never held while a callback runs. */
     private final Object monitor = new Object();
 
     private final List<Callback> callbacks = new ArrayList<>();
 
-    /** Those of beans that have yet to catch up. */
+    /** The callbacks of each bean that was created after the first notification, until it has received the current state. */
     private final List<List<Callback>> late = new ArrayList<>();
 
     private @Nullable Tenure tenure;
@@ -91,10 +85,19 @@ public final class LeadershipCallbacks implements LeadershipListener {
     private boolean hasDispatched;
     private long lastToken;
 
-    private final AtomicReference<BiConsumer<String, Throwable>> failureListener;
+    /** The state that the dispatchers of the cluster's leadership and of all names have in common. */
+    private static final class Shared {
+
+        private final LongAdder failures = new LongAdder();
+        private volatile boolean suspended;
+        private volatile Runnable gate = () -> {};
+        private volatile OverdueCallbacks overdue = new OverdueCallbacks();
+        private volatile Preparations preparations = new Preparations();
+        private volatile BiConsumer<String, Throwable> failureListener = (what, thrown) -> {};
+    }
 
     /**
-     * Makes a dispatcher without callbacks.
+     * Creates a dispatcher without callbacks.
      *
      * @param leadership the argument of callbacks, asked when one is called
      * @param latecomers runs the callbacks of beans that are made after the first change
@@ -113,14 +116,9 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.activities = activities;
         this.scope = scope;
         this.name = "";
+        this.shared = new Shared();
+        this.dispatcher = new SuspendableListener(new Dispatcher(), () -> shared.suspended);
         this.tasks = new CallbackTasks(name);
-        this.overdue = new AtomicReference<>(new OverdueCallbacks());
-        this.preparations = new AtomicReference<>(new Preparations());
-        this.failures = new LongAdder();
-        this.suspended = new AtomicBoolean();
-        this.gate = new AtomicReference<>(() -> {});
-        this.dispatcher = new SuspendableListener(new Dispatcher(), suspended::get);
-        this.failureListener = new AtomicReference<>((what, thrown) -> {});
     }
 
     private LeadershipCallbacks(LeadershipCallbacks unnamed, String name) {
@@ -130,14 +128,9 @@ public final class LeadershipCallbacks implements LeadershipListener {
         this.latecomers = unnamed.latecomers;
         this.activities = unnamed.activities;
         this.name = name;
+        this.shared = unnamed.shared;
+        this.dispatcher = new SuspendableListener(new Dispatcher(), () -> shared.suspended);
         this.tasks = new CallbackTasks(name);
-        this.overdue = unnamed.overdue;
-        this.preparations = unnamed.preparations;
-        this.failures = unnamed.failures;
-        this.suspended = unnamed.suspended;
-        this.gate = unnamed.gate;
-        this.dispatcher = new SuspendableListener(new Dispatcher(), suspended::get);
-        this.failureListener = unnamed.failureListener;
     }
 
     /** Returns the dispatcher for a name, or this one for the empty name. */
@@ -180,7 +173,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         List<LeadershipCallbacks> known = dispatchers.get().toList();
         known.forEach(each -> each.onTheirWay.incrementAndGet());
         try {
-            suspended.set(suspend);
+            shared.suspended = suspend;
             dispatchers.get().forEach(each -> {
                 if (suspend) {
                     each.dispatcher.discardChange();
@@ -200,7 +193,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
      */
     @Deprecated(since = "0.6.0")
     public void setGate(Runnable action) {
-        gate.set(action);
+        shared.gate = action;
     }
 
     /** Remembers the queue through which the node calls in. After a restart, the calls of the former node come first. */
@@ -212,7 +205,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
                 former.drain();
             }
             queue = current;
-            Objects.requireNonNull(overdue.get()).watch(name, current);
+            shared.overdue.watch(name, current);
         }
     }
 
@@ -270,7 +263,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         /** The gate has its own limit. */
         private void afterGate(Runnable action) {
             CallbackQueue.continueWith(CallbackStep.internal(() -> {
-                Objects.requireNonNull(gate.get()).run();
+                shared.gate.run();
                 action.run();
             }));
         }
@@ -308,8 +301,8 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     /** Looks up what callbacks need, so that none does on its thread, where others may be making beans. */
     void prepare(OverdueCallbacks report, Preparations ofBeans) {
-        overdue.set(report);
-        preparations.set(ofBeans);
+        shared.overdue = report;
+        shared.preparations = ofBeans;
         Objects.requireNonNull(leadership.get());
         Objects.requireNonNull(activities.get());
         scope.prepare();
@@ -317,22 +310,21 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     /** How many callbacks and event listeners threw. */
     public long failures() {
-        return failures.sum();
+        return shared.failures.sum();
     }
 
     /**
-     * From now on tells of each failure as well, on the thread that called and before the next callback; for tests.
+     * Sets a listener for tests, which receives each failure on the callback's thread, before the next callback.
      *
      * @param listener gets what failed, in words, and what it threw; must not throw itself
      */
     public void onFailure(BiConsumer<String, Throwable> listener) {
-        failureListener.set(listener);
+        shared.failureListener = listener;
     }
 
     /**
-     * Adds the callbacks of a bean; they are told the present state if there is one. All at once, or the bean could be
-     * told of a leadership and not of its end. Once, also where one object is a bean under several names. Never waits for a
-     * callback.
+     * Adds all callbacks of a bean atomically, so that a bean that is elected is also revoked. They receive the current state, if there
+     * is one. Has no effect for another name of the same bean, and never waits for a callback.
      */
     void register(List<Callback> ofBean) {
         synchronized (monitor) {
@@ -365,14 +357,14 @@ public final class LeadershipCallbacks implements LeadershipListener {
                             bean,
                             ofLibrary ? "the start of " + bean : String.join(" and ", elected),
                             ofBean.stream().anyMatch(Callback::usedByWork),
-                            () -> suspended.get() || onTheirWay.get() > 0));
+                            () -> shared.suspended || onTheirWay.get() > 0));
         }
         ofBean.stream()
                 .filter(callback -> callback.kind() == CallbackKind.REVOKED && !callback.usedByWork() && !ofLibrary)
                 .forEach(callback -> preparedBeans().undeclaredResources().add(callback.toString(), token -> true));
     }
 
-    /** Takes the callbacks of a bean back: it is destroyed. Waits for its tasks, but never for a callback. */
+    /** Removes the callbacks of a bean that is being destroyed. Waits for its tasks, but never for a callback. */
     void unregister(Object bean) {
         synchronized (monitor) {
             callbacks.removeIf(callback -> callback.isOf(bean));
@@ -509,7 +501,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         };
     }
 
-    /** Its bean may have been destroyed while another callback ran. */
+    /** The bean of a queued callback may have been destroyed while another callback ran. */
     private boolean isRegistered(Callback callback) {
         synchronized (monitor) {
             return callbacks.stream().anyMatch(present -> present.receiver() == callback.receiver());
@@ -559,7 +551,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
     }
 
     private PreparedBeans preparedBeans() {
-        return Objects.requireNonNull(preparations.get()).get(name);
+        return shared.preparations.get(name);
     }
 
     private void call(Callback callback, Object fact) {
@@ -576,14 +568,14 @@ public final class LeadershipCallbacks implements LeadershipListener {
                                 () -> callback.invoke(List.of(leadership.get(), fact))));
     }
 
-    /** Errors as well: a class that is missing in one callback must not keep another from stopping its work. */
+    /** Catches errors too, because a class that is missing in one callback must not keep another from stopping its work. */
     private void isolated(Object what, Activities.Work work) {
         try {
             work.run();
         } catch (Throwable thrown) {
-            failures.increment();
+            shared.failures.increment();
             LOGGER.error("{} failed", what, thrown);
-            Objects.requireNonNull(failureListener.get()).accept(what.toString(), thrown);
+            shared.failureListener.accept(what.toString(), thrown);
         }
     }
 }

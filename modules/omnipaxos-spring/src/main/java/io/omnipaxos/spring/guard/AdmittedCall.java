@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.AsyncUnits;
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.internal.tenure.work.WorkUnits;
@@ -127,11 +128,8 @@ final class AdmittedCall implements GuardedCall {
     /** Cancels the method's result if the caller stops the call. That runs application code, so it gets its own thread. */
     private void cancelOnStop(CompletionStage<?> result) {
         if (result instanceof Future<?> future) {
-            observer.onStop(reason -> {
-                Thread thread = new Thread(() -> cancel(future), "omnipaxos-job-cancel");
-                thread.setDaemon(true);
-                thread.start();
-            });
+            observer.onStop(reason ->
+                    Daemons.thread("omnipaxos-job-cancel", () -> cancel(future)).start());
         }
     }
 
