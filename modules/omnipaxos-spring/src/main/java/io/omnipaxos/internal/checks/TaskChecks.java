@@ -49,7 +49,11 @@ public final class TaskChecks {
         this.transactions = TRANSACTIONS_PRESENT ? new DeclaredTransactions(beans) : null;
     }
 
-    /** @param proxied whether the bean has a proxy, as opposed to woven aspects */
+    /**
+     * Returns what is wrong with the tasks of a class.
+     *
+     * @param proxied whether the bean has a proxy, as opposed to woven aspects
+     */
     public List<StartupFault> faults(Class<?> type, boolean proxied) {
         List<StartupFault> faults = new ArrayList<>();
         for (Method method : methods(type, each -> each.is(WhileLeader.class))) {
