@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each instance has its own key in the {@link WorkContext}, so a thread can work for several leaderships at once.
  *
- * <p>Running work may call other leader-only work during a drain, except at the moment when the drain counts.
+ * <p>Running work may call other leader-only work during a drain, and the drain then waits for both.
  */
 public final class Admissions {
 
@@ -445,7 +445,7 @@ public final class Admissions {
             // Nested work shares one interrupt, which lasts until the outermost scope closes.
             Interrupter enclosing = before == null ? null : before.interrupterOfNested(fencingToken);
             Interrupter used = enclosing == null ? new Interrupter(Thread.currentThread()) : enclosing;
-            // Work that is not nested hides nothing, and skips the second binding.
+            // Only nested work needs to record its order among the bindings of the thread.
             boolean nested = !WorkContext.current().isEmpty();
             Scope scope = nested ? Nesting.enter(this, key.bind(this)) : key.bind(this);
             if (nested) {

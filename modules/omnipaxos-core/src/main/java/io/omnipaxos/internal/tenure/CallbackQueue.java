@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallbackQueue {
 
-    /** Also the shortest limit. */
+    /** The time from the interrupt of a callback until it is abandoned, and the lowest limit for any callback. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     /** Independent of the election timeout: a tenure resumes with the first renewal after a pause. */
@@ -208,7 +208,7 @@ public final class CallbackQueue {
         resumed = true;
     }
 
-    /** Ends the current term, and only then adds its revoked steps, whose pairing depends on that. Later steps belong to the next term. */
+    /** Ends the current term, and then adds its revoked steps. In this order, {@link Term#begin} skips a late elected step and its revoked step together. */
     void endTerm(List<CallbackStep> revocation) {
         Term ending;
         synchronized (this) {
@@ -394,7 +394,7 @@ public final class CallbackQueue {
                             .filter(next -> next.sequence > enforcedSequence && next.term.hasEnded())
                             .forEach(next -> next.term.resumeAs(term));
                 }
-                // The receivers are still elected, so none of them misses the election that follows.
+                // An election behind the postponed revocation can wait too: its receivers still act as leaders.
                 election = election != null && election.sequence < revocation.sequence ? election : null;
                 revocation = null;
             }

@@ -246,7 +246,7 @@ public final class LifecycleGroup extends Supervisor implements LeadershipListen
         }
     }
 
-    /** A start on the callbacks' thread delays the elected callback that would report the resumption. */
+    /** Asks the leadership directly, because a start that blocks the callbacks' thread also blocks the news that the token has resumed. */
     private boolean stillLeads(long token) {
         return isAssigned()
                 && contextRunning.getAsBoolean()

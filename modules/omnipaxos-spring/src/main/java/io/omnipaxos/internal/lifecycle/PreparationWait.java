@@ -57,7 +57,11 @@ public final class PreparationWait {
     private final boolean waitsUntilOverdue;
     private long suspendedPolls;
 
-    /** @param entryPoint whether Spring calls the method for a request, a message, a timer or as a runner, or a job calls it */
+    /**
+     * The call that waits.
+     *
+     * @param entryPoint whether Spring calls the method for a request, a message, a timer or as a runner, or a job calls it
+     */
     public record Call(
             String method,
             @Nullable Object bean,

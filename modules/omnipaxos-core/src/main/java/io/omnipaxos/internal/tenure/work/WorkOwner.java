@@ -19,7 +19,7 @@ public interface WorkOwner extends TokenRenewal {
         return new WorkContext.Key<>();
     }
 
-    /** Returns whether the current {@code Admissions} has awaited work. Only an owner that replaces its admissions needs to tell. */
+    /** Returns whether the current {@code Admissions} has awaited work. Overridden by an owner that replaces its admissions. */
     default boolean hasLaterWork() {
         return false;
     }
