@@ -234,7 +234,8 @@ final class JobEffects {
         admitted.setLongAfter(usuallyShort ? AdmittedWork.SHORT_RUN : Duration.ZERO);
         AdmittedWork previous = previousRun;
         previousRun = admitted;
-        // The next leader cannot wait for a run without a record. Another run may use its token only at its end.
+        // The next leader would repeat a run without a record.
+        // A job that has used its token before may use it only at the end of this run, too late for an extension.
         if (!ref.isRecorded() || (previous != null && previous.dependsOnToken())) {
             admitted.dependOnToken();
         }
