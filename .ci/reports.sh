@@ -9,16 +9,9 @@ read_reports() {
 # count_tests MARK: sums up the reports. Their own totals count a parameterized class only once.
 count_tests() {
   read_reports "$1" '
-      function attribute(name) {
-        return match($0, " " name "=\"[0-9]+\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : 0
-      }
-      FNR == 1 { seen = 0 }
-      /^ *<testcase / { tests++ }
-      /<testsuite / { open = 1 }
-      open && !seen {
-        failed += attribute("errors") + attribute("failures"); skipped += attribute("skipped")
-        if (/>/) { open = 0; seen = 1 }
-      }
+      /^ *<testcase / { tests++; open = 1 }
+      open && /^ *<(failure|error)[ \/>]/ { failed++; open = 0 }
+      open && /^ *<skipped[ \/>]/ { skipped++; open = 0 }
       END { printf "%d %d %d\n", tests - failed - skipped, failed, skipped }
     ' | awk '{ passed += $1; failed += $2; skipped += $3 }
       END { printf "%d passed, %d failed, %d skipped\n", passed, failed, skipped }'
