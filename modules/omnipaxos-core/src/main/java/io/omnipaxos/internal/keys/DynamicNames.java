@@ -14,9 +14,15 @@ import java.util.function.LongPredicate;
  */
 public interface DynamicNames {
 
+    /** A decorator of the ordinary names, which leaves the internal ones to its delegate. */
+    interface Decorator {
+        Leaderships delegate();
+    }
+
     /** Fails if the application has replaced the library's implementation. */
     static DynamicNames of(Leaderships leaderships) {
-        if (leaderships instanceof DynamicNames names) {
+        Leaderships target = leaderships instanceof Decorator decorator ? decorator.delegate() : leaderships;
+        if (target instanceof DynamicNames names) {
             return names;
         }
         throw new IllegalStateException("Keyed jobs need the library's own Leaderships, but found "

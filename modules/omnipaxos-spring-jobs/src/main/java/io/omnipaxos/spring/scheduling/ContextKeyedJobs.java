@@ -6,7 +6,6 @@ import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.internal.jobs.keys.KeyedOptions;
 import io.omnipaxos.internal.jobs.launch.KeyedCall;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
-import io.omnipaxos.internal.node.AbstractLifecycle;
 import io.omnipaxos.internal.node.KeepAlive;
 import io.omnipaxos.internal.timers.KeyedJobSettings;
 import io.omnipaxos.internal.timers.Timers;
@@ -31,6 +30,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.util.Assert;
@@ -39,8 +39,7 @@ import org.springframework.util.Assert;
  * The bean {@link KeyedJobs}, which is public only for the auto-configuration. A declaration needs no other bean, so any constructor
  * can make one. The jobs join {@link ScheduledJobs} when the context starts, and list their keys once the application is ready.
  */
-public final class ContextKeyedJobs extends AbstractLifecycle
-        implements KeyedJobs, SmartApplicationListener, DisposableBean {
+public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartApplicationListener, DisposableBean {
 
     /** For how long a shutdown waits for an interrupted supplier. */
     private static final long STOP_SECONDS = 2;
@@ -49,6 +48,7 @@ public final class ContextKeyedJobs extends AbstractLifecycle
     private final Supplier<KeyedJobSettings> settings;
     private final Map<String, Declared> jobs = new ConcurrentHashMap<>();
     private final KeepAlive keepAlive;
+    private volatile boolean running;
     private volatile boolean ready;
 
     public ContextKeyedJobs(ConfigurableApplicationContext context, Supplier<KeyedJobSettings> settings) {
@@ -87,7 +87,7 @@ public final class ContextKeyedJobs extends AbstractLifecycle
 
     @Override
     public void start() {
-        super.start();
+        running = true;
         jobs.values().forEach(Declared::update);
     }
 
@@ -115,11 +115,16 @@ public final class ContextKeyedJobs extends AbstractLifecycle
     /** The node drains the runs in the same phase, when it hands its names over. */
     @Override
     public void stop(Runnable callback) {
-        super.stop();
+        running = false;
         CompletableFuture<Void> unused = CompletableFuture.allOf(
                         jobs.values().stream().map(Declared::stop).toArray(CompletableFuture<?>[]::new))
                 .orTimeout(STOP_SECONDS, TimeUnit.SECONDS)
                 .whenComplete((stopped, failure) -> callback.run());
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
     }
 
     @Override
@@ -151,7 +156,7 @@ public final class ContextKeyedJobs extends AbstractLifecycle
 
         /** Follows the state of the context. Of concurrent calls, the one that registers the job also starts it. */
         void update() {
-            if (isRunning()
+            if (running
                     && runner == null
                     && !(context.getBeanProvider(Leadership.class).getIfUnique() instanceof NeverLeader)
                     && registering.compareAndSet(false, true)) {
@@ -166,7 +171,7 @@ public final class ContextKeyedJobs extends AbstractLifecycle
         }
 
         private synchronized void startIfReady() {
-            if (isRunning() && ready && runner != null) {
+            if (running && ready && runner != null) {
                 runner.start();
             }
         }

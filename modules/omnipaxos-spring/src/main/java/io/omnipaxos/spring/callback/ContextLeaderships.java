@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.callback;
 
-import io.omnipaxos.internal.keys.ForwardingNames;
+import io.omnipaxos.internal.keys.DynamicNames;
+import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
@@ -12,20 +13,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
  * The {@link Leaderships} bean. It connects each name to the context's callbacks, events and scope, regardless of how the
  * name is declared. Thread-safe.
  */
-public final class ContextLeaderships extends ForwardingNames {
+public final class ContextLeaderships implements Leaderships, DynamicNames {
 
+    private final Supplier<Leaderships> source;
     private final Supplier<LeadershipCallbacks> callbacks;
     private final Map<String, Leadership> declared = new ConcurrentHashMap<>();
 
     /** Looks up nothing yet, so that a {@code BeanPostProcessor} may depend on this bean. */
     public ContextLeaderships(Supplier<Leaderships> source, Supplier<LeadershipCallbacks> callbacks) {
-        super(source);
+        this.source = source;
         this.callbacks = callbacks;
     }
 
@@ -77,6 +81,50 @@ public final class ContextLeaderships extends ForwardingNames {
     @Override
     public List<NameStatus> status() {
         return source.get().status();
+    }
+
+    @Override
+    public Optional<Fence> currentFence() {
+        return source.get().currentFence();
+    }
+
+    @Override
+    public Optional<String> currentName() {
+        return source.get().currentName();
+    }
+
+    @Override
+    public Leadership declare(String name) {
+        return dynamic().declare(name);
+    }
+
+    @Override
+    public void undeclare(String name) {
+        dynamic().undeclare(name);
+    }
+
+    @Override
+    public boolean hasCandidates(String name) {
+        return dynamic().hasCandidates(name);
+    }
+
+    @Override
+    public Optional<Leader> holder(String name) {
+        return dynamic().holder(name);
+    }
+
+    @Override
+    public boolean isLive(long token, LongPredicate holders) {
+        return dynamic().isLive(token, holders);
+    }
+
+    @Override
+    public Registration watch(Consumer<String> listener) {
+        return dynamic().watch(listener);
+    }
+
+    private DynamicNames dynamic() {
+        return DynamicNames.of(source.get());
     }
 
     /** Finds the dispatcher at each call, so that a rejected name leaves none behind. */
