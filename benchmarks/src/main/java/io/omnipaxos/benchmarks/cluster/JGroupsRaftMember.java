@@ -24,11 +24,15 @@ import org.jgroups.protocols.raft.FileBasedLog;
 import org.jgroups.protocols.raft.InMemoryLog;
 import org.jgroups.protocols.raft.NO_DUPES;
 import org.jgroups.protocols.raft.RAFT;
+import org.jgroups.protocols.raft.REDIRECT;
 import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
 
 /** The usual stack of jgroups-raft over TCP, with its log in files that are synced, or in memory. */
 final class JGroupsRaftMember implements Member {
+
+    private static final long TIMEOUT_MILLIS = 500;
+    private static final long HEARTBEAT_MILLIS = 100;
 
     private final JChannel channel;
     private final RaftHandle raft;
@@ -56,7 +60,8 @@ final class JGroupsRaftMember implements Member {
         }
     }
 
-    JGroupsRaftMember(MemberSettings settings) throws Exception {
+    /** @param sameTimeout whether it detects failures with the timeout and heartbeat interval of OmniPaxos, instead of its defaults */
+    JGroupsRaftMember(MemberSettings settings, boolean sameTimeout) throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         TCP transport = new TCP();
         transport.setBindAddress(loopback);
@@ -73,13 +78,19 @@ final class JGroupsRaftMember implements Member {
                 .logClass((settings.durable() ? FileBasedLog.class : InMemoryLog.class).getName())
                 .logDir(settings.directory().toString())
                 .logUseFsync(settings.durable());
+        FD_ALL3 heartbeats = new FD_ALL3();
+        VERIFY_SUSPECT2 verification = new VERIFY_SUSPECT2();
+        if (sameTimeout) {
+            heartbeats.setTimeout(TIMEOUT_MILLIS).setInterval(HEARTBEAT_MILLIS);
+            verification.setTimeout(TIMEOUT_MILLIS);
+        }
         channel = new JChannel(
                 transport,
                 ping,
                 new MERGE3(),
                 new FD_SOCK2().setBindAddress(loopback),
-                new FD_ALL3(),
-                new VERIFY_SUSPECT2(),
+                heartbeats,
+                verification,
                 new NAKACK2().useMcastXmit(false),
                 new UNICAST3(),
                 new STABLE(),
@@ -88,7 +99,8 @@ final class JGroupsRaftMember implements Member {
                 new UFC(),
                 new FRAG4(),
                 new ELECTION(),
-                protocol);
+                protocol,
+                new REDIRECT());
         transport.getDiagnosticsHandler().setEnabled(false);
         channel.name(String.valueOf(settings.port()));
         raft = new RaftHandle(channel, new Counter()).raftId(String.valueOf(settings.port()));

@@ -9,6 +9,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -16,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 public final class MemberProcess {
 
     static final String MARK = "@ ";
+
+    private static final int MAX_ATTEMPTS = 6000;
 
     private final Member member;
 
@@ -44,6 +48,7 @@ public final class MemberProcess {
             Object answer =
                     switch (words[0]) {
                         case "leads" -> member.isLeader();
+                        case "commit" -> commit();
                         case "cpu" -> cpuNanos();
                         case "load" ->
                             load(Integer.parseInt(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
@@ -70,6 +75,18 @@ public final class MemberProcess {
         long before = allocatedBytes();
         Result result = new Load(member, outstanding, bytes).run(TimeUnit.SECONDS.toNanos(seconds));
         return result.withCosts(0, allocatedBytes() - before);
+    }
+
+    /** Sends a command every 10 ms until one is committed, and returns their number. */
+    private int commit() throws InterruptedException {
+        CountDownLatch committed = new CountDownLatch(1);
+        for (int sent = 1; sent <= MAX_ATTEMPTS; sent++) {
+            CompletableFuture<Void> unused = member.append(new byte[1]).thenRun(committed::countDown);
+            if (committed.await(10, TimeUnit.MILLISECONDS)) {
+                return sent;
+            }
+        }
+        throw new IllegalStateException("No command was committed");
     }
 
     /** The longest time between two commands that were committed one after the other, without those of the warm-up. */

@@ -18,8 +18,10 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** The starter as an application uses it: peers talk over HTTP on the application's own port. */
+/** The starter as an application uses it: with default settings, a shared secret, and the peers on the application's port. */
 final class OmniPaxosMember implements Member {
+
+    private static final String SECRET = "for-benchmarks-only-7Qm2xK9vTz4LpW8c";
 
     private final ConfigurableApplicationContext context;
     private final Leadership leadership;
@@ -66,7 +68,9 @@ final class OmniPaxosMember implements Member {
                 "--server.port=" + settings.port(),
                 "--omnipaxos.pid=" + (settings.place() + 1),
                 "--omnipaxos.storage.type=" + (settings.durable() ? "file" : "memory"),
-                "--logging.level.root=WARN",
+                "--omnipaxos.transport.shared-secret=" + SECRET,
+                "--logging.file.name=" + settings.directory() + ".log",
+                "--logging.threshold.console=WARN",
                 "--spring.main.banner-mode=off"));
         if (settings.durable()) {
             arguments.add("--omnipaxos.storage.directory=" + settings.directory());

@@ -99,7 +99,7 @@ final class RunningCluster implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx1g",
                 "-cp",
-                System.getProperty("java.class.path"),
+                Library.of(arguments.get(0)).classPath(),
                 MemberProcess.class.getName()));
         String options = System.getProperty("java-options", "");
         if (!options.isEmpty()) {
@@ -224,6 +224,19 @@ final class RunningCluster implements AutoCloseable {
 
     void askFirst(String question) throws IOException {
         String unused = nodes.get(0).ask(question);
+    }
+
+    /** Kills the leader, and returns the nanoseconds until a follower has committed a command. */
+    long killLeader() throws IOException, InterruptedException {
+        Node leader = leader();
+        long killed = System.nanoTime();
+        leader.process().destroyForcibly().waitFor();
+        String unused = nodes.get(nodes.get(0).equals(leader) ? 1 : 0).ask("commit");
+        return System.nanoTime() - killed;
+    }
+
+    WakeUps countWakeUps() {
+        return new WakeUps(nodes.stream().map(node -> node.process().pid()).toList());
     }
 
     /** Processor time of all nodes so far. */
