@@ -8,11 +8,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.Queue;
+import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -37,10 +39,12 @@ public final class MessageSigner {
     /** Between the signatures under the present and the previous secret. */
     private static final String SEPARATOR = ",";
 
+    private static final String REQUEST = "omnipaxos request";
+    private static final String ANSWER = "omnipaxos answer";
     private static final int MAX_SIGNATURES = 2;
     private static final int SIGNATURE_LENGTH = 64;
 
-    private final List<SecretKeySpec> keys;
+    private final List<Key> keys;
 
     public MessageSigner(String secret) {
         this(secret, null);
@@ -49,7 +53,7 @@ public final class MessageSigner {
     public MessageSigner(String secret, @Nullable String previousSecret) {
         keys = Stream.of(secret, previousSecret)
                 .filter(Objects::nonNull)
-                .map(text -> new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), ALGORITHM))
+                .map(Key::new)
                 .toList();
     }
 
@@ -59,11 +63,11 @@ public final class MessageSigner {
     }
 
     public String signRequest(RequestIdentity identity, byte[] body) {
-        return sign(head("request", identity, 0, "", "", body), body);
+        return sign(head(REQUEST, identity, 0, "", "", body), body);
     }
 
     public boolean isRequestSigned(RequestIdentity identity, byte[] body, @Nullable String signature) {
-        return matches(head("request", identity, 0, "", "", body), body, signature);
+        return matches(head(REQUEST, identity, 0, "", "", body), body, signature);
     }
 
     /**
@@ -76,7 +80,7 @@ public final class MessageSigner {
      * @param body of the answer
      */
     public String signAnswer(RequestIdentity identity, int status, String session, String advertisedUrl, byte[] body) {
-        return sign(head("answer", identity, status, session, advertisedUrl, body), body);
+        return sign(head(ANSWER, identity, status, session, advertisedUrl, body), body);
     }
 
     public boolean isAnswerSigned(
@@ -86,21 +90,31 @@ public final class MessageSigner {
             String advertisedUrl,
             byte[] body,
             @Nullable String signature) {
-        return matches(head("answer", identity, status, session, advertisedUrl, body), body, signature);
+        return matches(head(ANSWER, identity, status, session, advertisedUrl, body), body, signature);
     }
 
     private String sign(byte[] head, byte[] body) {
-        return keys.stream()
-                .map(key -> HexFormat.of().formatHex(mac(key, head, body)))
-                .collect(Collectors.joining(SEPARATOR));
+        StringJoiner signatures = new StringJoiner(SEPARATOR);
+        for (Key key : keys) {
+            signatures.add(HexFormat.of().formatHex(key.mac(head, body)));
+        }
+        return signatures.toString();
     }
 
     private boolean matches(byte[] head, byte[] body, @Nullable String signature) {
         List<byte[]> given = parse(signature);
-        return !given.isEmpty()
-                && keys.stream()
-                        .map(key -> mac(key, head, body))
-                        .anyMatch(expected -> given.stream().anyMatch(one -> MessageDigest.isEqual(expected, one)));
+        if (given.isEmpty()) {
+            return false;
+        }
+        for (Key key : keys) {
+            byte[] expected = key.mac(head, body);
+            for (byte[] one : given) {
+                if (MessageDigest.isEqual(expected, one)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Nothing if there is anything wrong with it, so that no MAC is made for nothing. */
@@ -109,10 +123,11 @@ public final class MessageSigner {
             return List.of();
         }
         try {
-            return Arrays.stream(signature.split(SEPARATOR, -1))
-                    .map(String::strip)
-                    .map(HexFormat.of()::parseHex)
-                    .toList();
+            List<byte[]> parsed = new ArrayList<>(MAX_SIGNATURES);
+            for (String one : signature.split(SEPARATOR, -1)) {
+                parsed.add(HexFormat.of().parseHex(one.strip()));
+            }
+            return parsed;
         } catch (IllegalArgumentException notHexadecimal) {
             return List.of();
         }
@@ -123,7 +138,7 @@ public final class MessageSigner {
             String what, RequestIdentity identity, int status, String session, String advertisedUrl, byte[] body) {
         ByteArrayOutputStream head = new ByteArrayOutputStream(256);
         try (DataOutputStream fields = new DataOutputStream(head)) {
-            fields.writeUTF("omnipaxos " + what);
+            fields.writeUTF(what);
             fields.writeLong(identity.sender());
             fields.writeLong(identity.receiver());
             fields.writeUTF(identity.boot());
@@ -148,14 +163,34 @@ public final class MessageSigner {
         fields.write(bytes);
     }
 
-    private static byte[] mac(SecretKeySpec key, byte[] head, byte[] body) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
+    /** One secret. Its {@link Mac} instances are pooled, because creating one costs more than signing a short message. */
+    private static final class Key {
+
+        private final SecretKeySpec secret;
+        private final Queue<Mac> idle = new ConcurrentLinkedQueue<>();
+
+        Key(String secret) {
+            this.secret = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM);
+        }
+
+        byte[] mac(byte[] head, byte[] body) {
+            Mac pooled = idle.poll();
+            Mac mac = pooled == null ? newMac() : pooled;
             mac.update(head);
-            return mac.doFinal(body);
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java runtime has " + ALGORITHM, missing);
+            byte[] result = mac.doFinal(body);
+            // Not in a finally block: after a failure, the instance may still hold a part of the message.
+            idle.add(mac);
+            return result;
+        }
+
+        private Mac newMac() {
+            try {
+                Mac mac = Mac.getInstance(ALGORITHM);
+                mac.init(secret);
+                return mac;
+            } catch (GeneralSecurityException missing) {
+                throw new IllegalStateException("every Java runtime has " + ALGORITHM, missing);
+            }
         }
     }
 }

@@ -48,6 +48,8 @@ public enum Lane {
             Handshake.class,
             Ahead.class);
 
+    private final String wireName = name().toLowerCase(Locale.ROOT);
+
     public static Lane of(Message message) {
         if (message instanceof ElectionMessage || message instanceof LeaseMessage) {
             return HEARTBEAT;
@@ -60,6 +62,6 @@ public enum Lane {
 
     /** The name in headers and in names of threads. */
     public String wireName() {
-        return name().toLowerCase(Locale.ROOT);
+        return wireName;
     }
 }

@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.http.protocol.RequestIdentity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +46,29 @@ class MessageSignerTest {
                 .isEqualTo(understood);
         assertThat(other.isAnswerSigned(IDENTITY, 200, "", "", BODY, one.signAnswer(IDENTITY, 200, "", "", BODY)))
                 .isEqualTo(understood);
+    }
+
+    @Test
+    void threadsThatShareASignerGetTheSignaturesOfANewOne() throws Exception {
+        MessageSigner shared = new MessageSigner("new", "old");
+        List<Callable<Boolean>> checks = new ArrayList<>();
+        for (int length = 0; length < 4000; length++) {
+            byte[] body = new byte[length];
+            checks.add(() -> {
+                String expected = new MessageSigner("new", "old").signRequest(IDENTITY, body);
+                return shared.signRequest(IDENTITY, body).equals(expected)
+                        && !shared.isRequestSigned(IDENTITY, BODY, expected)
+                        && shared.isRequestSigned(IDENTITY, body, expected);
+            });
+        }
+        ExecutorService threads = Executors.newFixedThreadPool(8);
+        try {
+            for (Future<Boolean> check : threads.invokeAll(checks)) {
+                assertThat(check.get()).isTrue();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     @Test
