@@ -36,6 +36,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver {
     private final Host host;
     private final ReplicaStepper stepper;
     private final Inbox inbox;
+    private final long wakeHorizonNanos;
     private final Worker loopThread;
     private final Worker storageThread;
 
@@ -71,6 +72,7 @@ final class NodeLoop extends LoopThread implements Transport.Receiver {
         this.storageThread = new Worker(writer, this::stepAndWrite);
         this.settings = settings;
         this.host = host;
+        this.wakeHorizonNanos = 3 * settings.tickInterval().toNanos();
         this.stepper = new ReplicaStepper(settings, host, storage, elections, bootstrap, view);
         this.inbox = stepper.inbox();
     }
@@ -280,7 +282,8 @@ final class NodeLoop extends LoopThread implements Transport.Receiver {
     /** A moment that was put off is not scheduled again: the replica says at the old one how long it still waits. */
     private void scheduleWake(Worker worker) {
         long wanted = stepper.replica().wakeAtNanos();
-        if (wanted < wakesAtNanos) {
+        // A later tick schedules a distant moment, unless a heartbeat has put it off by then.
+        if (wanted < wakesAtNanos && wanted - host.nanos() <= wakeHorizonNanos) {
             nextWake.cancel(false);
             wakesAtNanos = wanted;
             long left = Math.max(0, wanted - host.nanos());

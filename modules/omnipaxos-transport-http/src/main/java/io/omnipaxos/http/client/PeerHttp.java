@@ -3,6 +3,7 @@ package io.omnipaxos.http.client;
 import io.omnipaxos.http.authentication.MessageSigner;
 import io.omnipaxos.http.authentication.PeerTls;
 import io.omnipaxos.http.protocol.Frame;
+import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.http.protocol.MessageCodec;
 import io.omnipaxos.http.protocol.PeerHeaders;
 import io.omnipaxos.http.protocol.Problem;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerHttp implements AutoCloseable {
 
     private static final Duration CHECK_AFTER = Duration.ofSeconds(1);
+    private static final int FITS_INTO_SEND_BUFFER = 1024;
     private static final int MAX_PROBLEM_BYTES = 16 * 1024;
 
     /** Without bounds whatever somebody sends before the body is kept in memory. */
@@ -163,10 +165,21 @@ final class PeerHttp implements AutoCloseable {
 
     /** Sends the body of a frame on the upgraded connection. */
     void send(URI address, RequestIdentity identity, byte[] body) throws PeerFailure {
-        within(address, Objects.requireNonNull(connection), open -> {
+        OutgoingConnection open = Objects.requireNonNull(connection);
+        if (identity.lane() != Lane.HEARTBEAT || body.length > FITS_INTO_SEND_BUFFER) {
+            within(address, open, same -> {
+                frames.send(same, identity, body);
+                return same;
+            });
+            return;
+        }
+        // The peer has read all earlier frames of this lane, so the write cannot block and needs no timer.
+        try {
             frames.send(open, identity, body);
-            return open;
-        });
+        } catch (IOException failure) {
+            open.close(CloseMode.IMMEDIATE);
+            throw PeerFailure.of(failure, address, tls != null);
+        }
     }
 
     /** Waits for the next answer on the upgraded connection; null if it is not there after this time or before. */
