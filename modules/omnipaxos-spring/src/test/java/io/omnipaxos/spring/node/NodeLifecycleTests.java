@@ -2,21 +2,15 @@ package io.omnipaxos.spring.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.BDDMockito.then;
-import static org.mockito.BDDMockito.willAnswer;
-import static org.mockito.BDDMockito.willDoNothing;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.atLeastOnce;
 import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 
-import io.omnipaxos.internal.tenure.ForwardingLeadership;
-import io.omnipaxos.internal.tenure.work.AdmittedWork;
-import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.node.AppendException;
@@ -27,10 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
-import org.mockito.ArgumentCaptor;
 import org.mockito.InOrder;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
@@ -96,7 +88,7 @@ class NodeLifecycleTests {
     void keepsItsLeadershipObjectOverStarts() {
         FakeLeadership leadership = new FakeLeadership().lead(42);
         node.start();
-        given(made.get(0).leadership()).willReturn(ofNode(leadership));
+        given(made.get(0).leadership()).willReturn(leadership);
 
         assertThat(node.leadership().isLeader()).isTrue();
         assertThat(node.leadership().leaseRemaining()).isPresent();
@@ -142,32 +134,8 @@ class NodeLifecycleTests {
 
     private FakeLeadership start(FakeLeadership leadership) {
         node.start();
-        given(made.get(made.size() - 1).leadership()).willReturn(ofNode(leadership));
+        given(made.get(made.size() - 1).leadership()).willReturn(leadership);
         return leadership;
-    }
-
-    /** The admissions of a node accept a further binding, unlike those of the fake. */
-    private static Leadership ofNode(FakeLeadership fake) {
-        return new ForwardingLeadership(() -> fake) {
-            @Override
-            public Admission admit() {
-                Admission admission = fake.admit();
-                AdmittedWork work = mock(AdmittedWork.class, delegatesTo(admission));
-                ArgumentCaptor<Supplier<Admission.Scope>> binding = ArgumentCaptor.captor();
-                willDoNothing().given(work).alsoBind(binding.capture());
-                willAnswer(call -> {
-                            Admission.Scope own = admission.bind();
-                            Admission.Scope further = binding.getValue().get();
-                            return (Admission.Scope) () -> {
-                                further.close();
-                                own.close();
-                            };
-                        })
-                        .given(work)
-                        .bind();
-                return work;
-            }
-        };
     }
 
     @Test
