@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fencing token that the application sees for one lock: the token of the grant, or a higher one that {@link LockTokens} draws from
@@ -32,7 +33,10 @@ final class VisibleToken {
 
     private final LockClaim lock;
     private final Locks locks;
-    private final CompletableFuture<Long> fixed = new CompletableFuture<>();
+
+    /** Exists only while a caller waits for the token, because a node can hold many locks. */
+    private @Nullable CompletableFuture<Long> awaited;
+
     private volatile State state = State.OPEN;
 
     /** Valid in FIXED and GIVEN_UP. It is written once, before the state, so a thread that sees either state also sees the value. */
@@ -74,9 +78,8 @@ final class VisibleToken {
         if (isFixed()) {
             return false;
         }
-        value = token;
-        state = State.FIXED;
-        return fixed.complete(token);
+        complete(State.FIXED, token);
+        return true;
     }
 
     /** Fixes the token of the grant. The lock is lost before a waiting reader gets that token. */
@@ -85,10 +88,27 @@ final class VisibleToken {
             if (wasRead) {
                 lock.lostWithoutToken();
             }
-            value = lock.grantToken();
-            state = State.GIVEN_UP;
-            fixed.complete(value);
+            complete(State.GIVEN_UP, lock.grantToken());
         }
+    }
+
+    private void complete(State outcome, long token) {
+        value = token;
+        state = outcome;
+        if (awaited != null) {
+            awaited.complete(token);
+            awaited = null;
+        }
+    }
+
+    private CompletableFuture<Long> whenFixed() {
+        if (isFixed()) {
+            return CompletableFuture.completedFuture(value);
+        }
+        if (awaited == null) {
+            awaited = new CompletableFuture<>();
+        }
+        return awaited.copy();
     }
 
     boolean isFixed() {
@@ -119,7 +139,7 @@ final class VisibleToken {
                 return CompletableFuture.completedFuture(true);
             }
             Future<?> limit = lock.session.attachment.later(DRAW_LIMIT, this::giveUp);
-            return fixed.thenRunAsync(() -> limit.cancel(false), lock.session.attachment.pool());
+            return whenFixed().thenRunAsync(() -> limit.cancel(false), lock.session.attachment.pool());
         }
     }
 
@@ -133,7 +153,7 @@ final class VisibleToken {
                 }
                 locks.tokens.read(lock);
             }
-            return fixed.copy();
+            return whenFixed();
         }
     }
 
