@@ -146,7 +146,7 @@ final class RunningCluster implements AutoCloseable {
      */
     long interruption(Fault fault, int warmUpSeconds) throws IOException, InterruptedException {
         Node leader = leader();
-        Node client = nodes.get(nodes.get(0).equals(leader) ? 1 : 0);
+        Node client = followerOf(leader);
         client.in().println("gap " + warmUpSeconds + " " + GAP_SECONDS);
         TimeUnit.SECONDS.sleep(warmUpSeconds + 1);
         signal(leader, fault.signal);
@@ -199,7 +199,7 @@ final class RunningCluster implements AutoCloseable {
         List<Node> callers =
                 switch (clients) {
                     case LEADER -> List.of(leader);
-                    case FOLLOWER -> List.of(nodes.get(nodes.get(0).equals(leader) ? 1 : 0));
+                    case FOLLOWER -> List.of(followerOf(leader));
                     case ALL -> nodes;
                 };
         for (Node node : callers) {
@@ -231,7 +231,7 @@ final class RunningCluster implements AutoCloseable {
         Node leader = leader();
         long killed = System.nanoTime();
         leader.process().destroyForcibly().waitFor();
-        String unused = nodes.get(nodes.get(0).equals(leader) ? 1 : 0).ask("commit");
+        String unused = followerOf(leader).ask("commit");
         return System.nanoTime() - killed;
     }
 
@@ -246,6 +246,10 @@ final class RunningCluster implements AutoCloseable {
             sum += Long.parseLong(node.ask("cpu"));
         }
         return sum;
+    }
+
+    private Node followerOf(Node leader) {
+        return nodes.get(nodes.get(0).equals(leader) ? 1 : 0);
     }
 
     private Node leader() throws IOException, InterruptedException {
