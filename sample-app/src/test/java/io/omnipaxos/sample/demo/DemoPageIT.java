@@ -58,6 +58,10 @@ class DemoPageIT {
                     .atMost(PATIENCE)
                     .until(() -> browser.evaluate(JOBS_ON_HOLDERS).equals("5"));
             String killed = awaitLeader(browser, "");
+            // A run before a new cluster has its feature level is not recorded, so the survivors could not show it.
+            await("a recorded settlement")
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(lastSettlers(demo)).containsExactly(killed, killed, killed));
 
             browser.evaluate(
                     "document.querySelector('.node[aria-label=\"" + killed + "\"] [data-action=kill]').click()");
@@ -132,6 +136,18 @@ class DemoPageIT {
         return await("another leader than " + former)
                 .atMost(PATIENCE)
                 .until(() -> browser.evaluate(LEADER), leader -> leader.startsWith("Node ") && !leader.equals(former));
+    }
+
+    /** Returns who ran the last settlement, according to each node. */
+    private static List<String> lastSettlers(SampleProcess demo) {
+        return demo.get("/demo/cluster")
+                .json()
+                .path("nodes")
+                .valueStream()
+                .flatMap(node -> node.at("/status/jobs").valueStream())
+                .filter(job -> job.path("name").asString().equals("settlementJob.settle"))
+                .map(job -> "Node " + job.at("/lastRun/node").asLong(0))
+                .toList();
     }
 
     /** The scheduled methods that the first node reports, each as its method and the name of its leadership. */
