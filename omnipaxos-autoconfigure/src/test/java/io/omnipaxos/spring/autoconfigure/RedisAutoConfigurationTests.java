@@ -130,6 +130,9 @@ class RedisAutoConfigurationTests {
                         OmniPaxosAutoConfiguration.class,
                         DataRedisAutoConfiguration.class))
                 .withPropertyValues("omnipaxos.storage.type=redis", "spring.data.redis.port=" + FreePorts.one())
+                // The first command also starts the client, which can outlast the default on a busy machine.
+                .withPropertyValues("omnipaxos.storage.redis.command-timeout=1m")
+                .withPropertyValues("omnipaxos.storage.redis.owner-timeout=1m")
                 .run(context -> assertThat(analysis(context.getStartupFailure()))
                         .contains(
                                 "Redis cannot be used",
