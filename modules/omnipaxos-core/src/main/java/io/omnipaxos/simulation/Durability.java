@@ -74,10 +74,10 @@ final class Durability {
 
     /**
      * Observes the next write after the log was read during a write. A simulated read returns at once, but a real one blocks the
-     * loop until the sync ends. Only a step that promises may do that, because the loop pauses for it anyway.
+     * loop until the sync ends. Only a step for whose write the loop pauses anyway may do that.
      */
     void readDuringWrite(long pid, WriteBatch next) {
-        if (next.promise() == null) {
+        if (!next.changesPromises()) {
             invariants.broken("node " + pid + " has read its log while a write was in progress");
         }
     }

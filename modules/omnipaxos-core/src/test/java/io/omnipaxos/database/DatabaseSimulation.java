@@ -176,8 +176,15 @@ public final class DatabaseSimulation {
             cluster.time.pass(SECOND);
         }
         require(cluster.leaders().size() == 1, "not exactly one leader at the end");
+        long snapshot = fresh.node.status().snapshots().index();
         int last = fresh.append();
         cluster.time.pass(SECOND);
+        boolean hasNewSnapshot = fresh.node.status().snapshots().index() > snapshot;
+        if (hasNewSnapshot && !cluster.acknowledged.get(last) && !cluster.refused.get(last)) {
+            // A writer that skips to a snapshot never sends its command again (rule 3 of DatabaseReplica).
+            last = fresh.append();
+            cluster.time.pass(SECOND);
+        }
         require(cluster.acknowledged.get(last), "no append at the end");
         for (Instance replica : cluster.replicas) {
             require(

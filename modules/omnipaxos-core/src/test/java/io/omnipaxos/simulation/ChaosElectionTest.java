@@ -73,6 +73,12 @@ class ChaosElectionTest {
         assertThat(total.acknowledged()).as("%s", total).isPositive();
     }
 
+    /** The first decision arrives during a write, and the node reads the cluster id from its log. */
+    @Test
+    void aNodeMayReadItsLogBeforeItStoresTheClusterId() {
+        assertThat(standWithoutLeave(617_022_284).leaderships()).isPositive();
+    }
+
     private static Report standWithoutLeave(long seed) {
         Scenario scenario = RandomScenario.of(seed);
         Random random = new Random(seed);

@@ -1,6 +1,7 @@
 package io.omnipaxos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.omnipaxos.Share;
 import io.omnipaxos.database.DatabaseSimulation;
@@ -47,6 +48,17 @@ class RandomSessionsTest {
     @Test
     void nodesAgreeOnceALongBacklogIsDecided() {
         assertThat(SessionSimulation.run(1_042_143_182, 1, 1)).isPositive();
+    }
+
+    /** A tenth of the messages take up to 0.9 s, and delay all later ones. */
+    @Test
+    void anInterruptedExpiryCompletesOnceASlowNetworkRecovers() {
+        assertThat(SessionSimulation.run(617_022_214, 1, 1)).isPositive();
+    }
+
+    @Test
+    void aReplicaAppendsAgainAfterACompactionHasPassedItsInsert() {
+        assertThatNoException().isThrownBy(() -> DatabaseSimulation.WithSessions.run(617_022_228, 1, 1));
     }
 
     @Test

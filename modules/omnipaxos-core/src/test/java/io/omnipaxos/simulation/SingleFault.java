@@ -136,6 +136,8 @@ record SingleFault(Simulation simulation, SessionWorkload workload, Random rando
             simulation.run(timeouts(0.25));
             simulation.leaders().forEach(next -> perform(simulation, ActionKind.TRANSFER, next.pid(), leader.pid()));
         }
+        // HEAL restores the scenario's losses and delays, under which no node may be able to keep a lease.
+        simulation.recover();
         await(() -> !workload.isOpen(session), 30, "an interrupted expiry is not completed");
     }
 
