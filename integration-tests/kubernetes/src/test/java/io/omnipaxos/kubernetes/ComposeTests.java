@@ -50,10 +50,11 @@ class ComposeTests {
         });
         Release.patiently("three nodes")
                 .until(() -> journal.entries(Journal.Kind.READY, 0).size() == 3);
-        Journal.Entry first = journal.awaitStep(System.currentTimeMillis(), host -> true);
+        Journal.Entry first = journal.awaitStep(System.currentTimeMillis(), step -> true);
         processes.get(first.host()).kill();
 
-        assertThat(journal.awaitStep(System.currentTimeMillis(), host -> !host.equals(first.host()))
+        assertThat(journal.awaitStep(
+                                System.currentTimeMillis(), step -> !step.host().equals(first.host()))
                         .value())
                 .isGreaterThan(first.value());
         assertThat(journal.repeatedJobs(host -> "")).isEmpty();

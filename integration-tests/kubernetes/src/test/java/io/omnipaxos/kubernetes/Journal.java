@@ -52,12 +52,12 @@ record Journal(Path file) {
                 .toList();
     }
 
-    /** Waits until a host that matches leads, and returns its first step since a time. */
-    Entry awaitStep(long sinceMillis, Predicate<String> hosts) {
+    /** Waits for the first matching step of a leader since a time. */
+    Entry awaitStep(long sinceMillis, Predicate<Entry> steps) {
         return Release.patiently("a leader in " + file)
                 .until(
                         () -> entries(Kind.STEP, sinceMillis).stream()
-                                .filter(step -> hosts.test(step.host))
+                                .filter(steps)
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();

@@ -2,6 +2,7 @@ package io.omnipaxos.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -28,7 +29,16 @@ class LeaseComparisonTests {
         lease.apply(Release.resource("lease.yml"));
         ours.start(Release.firstManifest());
         for (int round = 0; round < ROUNDS; round++) {
-            strikeLeaders("kill -9", (release, pod) -> pod.process().kill(), pod -> {});
+            strikeLeaders(
+                    "kill -9, stays down",
+                    (release, pod) ->
+                            pod.restartAfter(Duration.ofHours(1)).process().kill(),
+                    pod -> pod.restartAfter(Duration.ZERO));
+            // A kubelet restarts a container at once after its first exit. The new process can resume its pod's Lease.
+            strikeLeaders(
+                    "kill -9, restarted at once",
+                    (release, pod) -> pod.restartAfter(Duration.ZERO).process().kill(),
+                    pod -> {});
             strikeLeaders(
                     "pod deleted",
                     (release, pod) -> release.cluster
@@ -64,8 +74,7 @@ class LeaseComparisonTests {
             strike.accept(both.get(side), leaders.get(side));
         }
         List<Journal.Entry> successors = IntStream.range(0, 2)
-                .mapToObj(side ->
-                        both.get(side).journal.awaitStep(began[side], host -> !host.equals(leaders.get(side).name)))
+                .mapToObj(side -> awaitSuccessor(both.get(side), leaders.get(side), began[side]))
                 .toList();
         ours.runFor(2);
         leaders.forEach(mend);
@@ -74,6 +83,14 @@ class LeaseComparisonTests {
                         fault,
                         successors.get(0).millis() - began[0],
                         successors.get(1).millis() - began[1]));
+    }
+
+    /** Returns the first step of another process, which may be in the same pod. */
+    private static Journal.Entry awaitSuccessor(Release release, RunningPod leader, long began) {
+        return release.journal.awaitStep(began, step -> {
+            long started = leader.startedAt().toEpochMilli();
+            return !step.host().equals(leader.name) || (started > began && step.millis() > started);
+        });
     }
 
     private void deleteAllPods() {
@@ -94,7 +111,7 @@ class LeaseComparisonTests {
                 .toEpochMilli();
         long secondApplication =
                 ours.journal.entries(Journal.Kind.READY, began).get(1).millis();
-        long acts = ours.journal.awaitStep(secondProcess, host -> true).millis();
+        long acts = ours.journal.awaitStep(secondProcess, step -> true).millis();
         Machine.report(
                 "all pods deleted, ms without a leader: OmniPaxos %d (%d after the second process began, %d after it had started), Lease %d"
                         .formatted(

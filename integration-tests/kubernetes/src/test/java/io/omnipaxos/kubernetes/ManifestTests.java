@@ -121,7 +121,7 @@ class ManifestTests {
         release.check("second copy", () -> {
             release.applyCopy();
             release.awaitReady(6);
-            release.journal.awaitStep(0, host -> !Release.isOriginal(host));
+            release.journal.awaitStep(0, step -> !Release.isOriginal(step.host()));
         });
 
         assertThat(release.pods())

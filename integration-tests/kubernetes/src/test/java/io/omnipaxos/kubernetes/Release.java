@@ -131,7 +131,7 @@ final class Release implements AutoCloseable {
     }
 
     RunningPod leader() {
-        return pod(journal.awaitStep(System.currentTimeMillis(), Release::isOriginal)
+        return pod(journal.awaitStep(System.currentTimeMillis(), step -> isOriginal(step.host()))
                 .host());
     }
 

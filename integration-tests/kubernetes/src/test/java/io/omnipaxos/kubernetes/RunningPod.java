@@ -27,10 +27,8 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A pod with one container. It is restarted after ten seconds if it exits, and of its probes only readiness is run. */
+/** A pod with one container. By default, it is restarted ten seconds after it exits, and of its probes only readiness is run. */
 final class RunningPod {
-
-    private static final Duration BACK_OFF = Duration.ofSeconds(10);
 
     final String namespace;
     final String name;
@@ -44,7 +42,8 @@ final class RunningPod {
     private volatile ChildProcess process;
     private volatile boolean ready;
     private volatile Instant startedAt = Instant.MIN;
-    private Instant restartAt;
+    private volatile Duration backOff = Duration.ofSeconds(10);
+    private Instant exitedAt;
     private Instant probeAt = Instant.MIN;
     private Instant killAt;
     private int failedProbes;
@@ -76,14 +75,20 @@ final class RunningPod {
         return pod.getSpec().getNodeName();
     }
 
+    /** Sets the time from an exit to the restart, also for a container that has already exited. */
+    RunningPod restartAfter(Duration backOff) {
+        this.backOff = backOff;
+        return this;
+    }
+
     void keepRunning() {
-        if (process == null || (restartAt != null && Instant.now().isAfter(restartAt))) {
+        if (process == null || (exitedAt != null && Instant.now().isAfter(exitedAt.plus(backOff)))) {
             process = sandbox.start(container.getImage(), variables(), mounts());
             startedAt = Instant.now();
-            restartAt = null;
+            exitedAt = null;
         } else if (!process.isAlive()) {
             ready = false;
-            restartAt = Objects.requireNonNullElse(restartAt, Instant.now().plus(BACK_OFF));
+            exitedAt = Objects.requireNonNullElse(exitedAt, Instant.now());
         } else if (Instant.now().isAfter(probeAt)) {
             probe(container.getReadinessProbe());
         }
