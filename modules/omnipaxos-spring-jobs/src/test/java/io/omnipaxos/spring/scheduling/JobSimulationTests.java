@@ -526,6 +526,23 @@ class JobSimulationTests {
         assertThat(cluster.record().totals().started()).isOne();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, true, false, 1", "1, false, true, 1", "1, false, false, 0", "2, true, true, 0"})
+    void aJobThatNeedsRecordsWarnsOnceIfItRunsWithoutThem(
+            int level, boolean rerun, boolean waitForUnfinished, int warnings, CapturedOutput output) {
+        cluster.featureLevel = level;
+        first = cluster.node();
+        first.options = new JobOptions("unrecorded", "", false, rerun, Duration.ZERO, waitForUnfinished, false);
+        cluster.elect(first.cron(MINUTELY));
+
+        cluster.pass("2m");
+
+        assertThat(cluster.started).hasSize(2);
+        assertThat(output.getAll().lines().filter(line -> line.contains("The job unrecorded runs without a record")))
+                .hasSize(warnings)
+                .allMatch(line -> line.contains("WARN") && line.contains("omnipaxos.feature-level"));
+    }
+
     @Test
     void belowTheFeatureLevelARunThatHasWaitedUntilJustBeforeTheNextTimeKeepsItsOwn() {
         cluster = new SimulatedCluster("2027-01-01T00:00:30Z", Duration.ofMillis(10));

@@ -46,6 +46,9 @@ public sealed interface Notice extends Effect {
     /** For the first time, the scheduler has started a run before the previous one has ended. */
     record RunsOverlap() implements Notice {}
 
+    /** For the first time, a job whose attributes need run records has begun a run below their feature level. */
+    record RunNotRecorded() implements Notice {}
+
     record RunAbandoned(RunRef run) implements Notice {}
 
     record AbandonedRunEnded(RunRef run, Duration elapsed) implements Notice {}

@@ -21,6 +21,7 @@ final class RunStarter {
     private final JobPlanner planner;
     private final JobAdoption adoption;
     private final JobTimeouts timeouts;
+    private boolean reportedMissingRecord;
 
     RunStarter(
             Step step,
@@ -120,9 +121,21 @@ final class RunStarter {
             run.begin(step.view().nanos());
             step.emit(new Effect.Begin(run.ref(), thread));
             timerOf(run).began(run, tenure.gapEnd());
+            reportMissingRecord(run);
         } else {
             step.emit(new Effect.Decline(run.ref().timer(), thread));
             giveBack(run);
+        }
+    }
+
+    /** The run does not wait longer for the feature level, because a handover during that wait would lose it. */
+    private void reportMissingRecord(ActiveRun run) {
+        if (!reportedMissingRecord
+                && !run.isRecorded()
+                && timerOf(run).schedule().isRecorded()
+                && (policy.rerunInterrupted() || policy.waitForUnfinished())) {
+            reportedMissingRecord = true;
+            step.emit(new Notice.RunNotRecorded());
         }
     }
 

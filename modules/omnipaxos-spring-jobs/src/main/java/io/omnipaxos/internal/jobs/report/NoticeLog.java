@@ -125,6 +125,13 @@ final class NoticeLog {
                     "Runs of the job {} overlap, because its scheduler starts a thread for each, as Spring does with virtual threads. To skip"
                             + " a time while a run continues, use @LeaderOnly(preventOverlap = true)",
                     job.name());
+        } else if (notice instanceof Notice.RunNotRecorded) {
+            log.warn(
+                    "The job {} runs without a record, because the cluster is at feature level 1. If this node fails during such a"
+                            + " run, rerunInterrupted and waitForUnfinished have no effect. A new cluster raises its level within"
+                            + " seconds; start its members together to cover the first run too. If the level stays at 1, raise"
+                            + " omnipaxos.feature-level, or use the endpoint action raise-feature-level",
+                    job.name());
         } else if (notice instanceof Notice.SwitchedOffOnLeader) {
             log.warn(
                     "The job {} is switched off on its leader, but not on this node, so its times are skipped. Use the same cron"
