@@ -44,8 +44,8 @@ class MixedVersionsIT {
 
     private static final int READERS = 16;
 
-    private static final String PREVIOUS_RELEASE = "0.7.0";
-    private static final List<String> RECENT_RELEASES = List.of("0.4.0", "0.5.0", "0.6.0", PREVIOUS_RELEASE);
+    private static final String PREVIOUS_RELEASE = "0.8.0";
+    private static final List<String> RECENT_RELEASES = List.of("0.4.0", "0.5.0", "0.6.0", "0.7.0", PREVIOUS_RELEASE);
 
     @RegisterExtension
     final SampleCluster cluster = new SampleCluster(3);
@@ -75,6 +75,11 @@ class MixedVersionsIT {
     @Test
     void theSixthReleaseIsUpdatedAndRolledBack() throws IOException {
         updateAndRollBack("0.6.0");
+    }
+
+    @Test
+    void theSeventhReleaseIsUpdatedAndRolledBack() throws IOException {
+        updateAndRollBack("0.7.0");
     }
 
     @Test

@@ -24,7 +24,7 @@ enum Library {
 
         @Override
         String classPath() {
-            File directory = new File(System.getProperty("release", "integration-tests/released/0.7.0"));
+            File directory = new File(System.getProperty("release", "integration-tests/released/0.8.0"));
             File[] jars = Objects.requireNonNull(directory.listFiles(), () -> directory + " is not a directory");
             return Stream.of(super.classPath().split(File.pathSeparator, -1))
                     .map(File::new)

@@ -11,8 +11,12 @@ import java.util.stream.Stream;
 /** A version of the library, with the newest feature level that it has in each mode. */
 record Library(String version, List<Path> jars, int embeddedLevel, int databaseLevel) {
 
-    static final List<Library> RELEASES =
-            List.of(released("0.4.0", 3, 3), released("0.5.0", 3, 4), released("0.6.0", 3, 4), released("0.7.0", 3, 4));
+    static final List<Library> RELEASES = List.of(
+            released("0.4.0", 3, 3),
+            released("0.5.0", 3, 4),
+            released("0.6.0", 3, 4),
+            released("0.7.0", 3, 4),
+            released("0.8.0", 3, 4));
 
     static Library lastRelease() {
         return RELEASES.get(RELEASES.size() - 1);

@@ -30,10 +30,10 @@ class PublicApiTests {
     private static final Path EXCLUSIONS = Path.of("src", "test", "resources", "api", "exclusions.txt");
     private static final Path NEW_TYPES = EXCLUSIONS.resolveSibling("new-types.txt");
     private static final Path NEW_MEMBERS = EXCLUSIONS.resolveSibling("new-members.txt");
-    private static final String LAST_RELEASE = "0.7.0";
+    private static final String LAST_RELEASE = "0.8.0";
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", LAST_RELEASE})
+    @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", LAST_RELEASE})
     @Tag("long")
     @Tag("gate")
     void isCompatibleWithRelease(String release, @TempDir Path directory) throws Exception {

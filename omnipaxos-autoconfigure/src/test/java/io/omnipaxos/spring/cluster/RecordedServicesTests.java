@@ -33,7 +33,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * new release.
  */
 @ParameterizedClass
-@ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+@ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
 class RecordedServicesTests {
 
     private static final String IN_MEMORY = "omnipaxos.storage.type=memory";

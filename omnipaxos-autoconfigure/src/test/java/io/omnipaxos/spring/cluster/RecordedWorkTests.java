@@ -36,7 +36,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * release.
  */
 @ParameterizedClass
-@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
 class RecordedWorkTests {
 
     private static final List<String> TABLES = List.of("effect", "omnipaxos_fence");

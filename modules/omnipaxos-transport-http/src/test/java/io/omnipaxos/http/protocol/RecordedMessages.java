@@ -102,7 +102,7 @@ final class RecordedMessages {
             case "0.3.0" -> ofThirdRelease();
             case "0.4.0", "0.5.0" -> ofFourthRelease();
             case "0.6.0" -> ofSixthRelease();
-            case "0.7.0" -> ofSeventhRelease();
+            case "0.7.0", "0.8.0" -> ofSeventhRelease();
             default -> throw new IllegalArgumentException("Unknown release " + release);
         };
     }
