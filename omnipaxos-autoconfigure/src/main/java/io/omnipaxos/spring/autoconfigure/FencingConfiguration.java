@@ -136,6 +136,7 @@ class FencingConfiguration {
                     .registerType(
                             TypeReference.of(CommitChecks.IMPLEMENTATION), MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
             for (String type : List.of(
+                    PersistenceContexts.LISTENER,
                     "org.springframework.jdbc.datasource.ConnectionProxy",
                     "java.sql.Connection",
                     "java.sql.ResultSet",

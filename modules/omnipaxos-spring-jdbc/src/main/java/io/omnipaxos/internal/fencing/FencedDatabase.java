@@ -117,6 +117,11 @@ final class FencedDatabase {
         return isLazy;
     }
 
+    /** Whether all connections are known to reach the same database and schema. */
+    boolean isPlain() {
+        return isPlain;
+    }
+
     /** Whether the application can still select the database after the transaction has begun. No statement of ours may come first. */
     boolean routesLate() {
         return routesLate;
@@ -246,7 +251,7 @@ final class FencedDatabase {
             needsTags = true;
         }
         if (grant.blocksSuccessor) {
-            sessionNames.prepare(table);
+            BestEffort.run("read the settings of the server", () -> sessionNames.prepare(table));
         }
         FenceRows rows = new NonBlockingRows(table, grant, lockedRows);
         boolean isLock = grant.resource.kind() == Resource.Kind.LOCK;

@@ -121,47 +121,84 @@ final class FencedTransaction {
         grants.forEach(this::lookUpTime);
     }
 
+    /** Never throws, because Spring would leave the transaction bound to the thread, and all later ones would join it. */
     void afterBegin() {
-        FencedDatabase database = manager.database();
-        if (database != null
-                && TransactionSynchronizationManager.getResource(database.dataSource())
-                        instanceof ConnectionHolder bound) {
-            holder = bound;
-            allowAbort(fences.stream().map(Fence::grant).toList(), false);
-            identifySessionInTime(false);
+        BestEffort.run("find the connection of a transaction", () -> {
+            FencedDatabase database = manager.database();
+            if (database != null
+                    && TransactionSynchronizationManager.getResource(database.dataSource())
+                            instanceof ConnectionHolder bound) {
+                holder = bound;
+                watchSession(fences.stream().map(Fence::grant).toList(), false);
+            }
+        });
+    }
+
+    /** Lets the end of a grant or an interrupt end this transaction on the server. */
+    private void watchSession(List<Grant> grants, boolean isJoined) {
+        // Timeouts and handovers also interrupt work that is not fenced.
+        if (holder == null
+                || (fences.isEmpty()
+                        && (!VirtualThreads.isCurrent() || WorkContext.current().isEmpty()))) {
+            return;
         }
+        BestEffort.run("watch the session of a transaction", () -> {
+            if (waitsForHibernate()) {
+                hooks().beforeNextStatement(() -> watchSession(grants, isJoined));
+            } else if (!fences.isEmpty()) {
+                allowAbort(grants, isJoined);
+                identifySessionInTime(isJoined && !routesLate());
+            } else if (manager.revealsConnection() && !isLazy()) {
+                prepareCancellation(null);
+            }
+        });
+    }
+
+    /**
+     * Returns whether Hibernate has yet to take its connection and must take it first, and then hooks into its session. Only a fenced
+     * transaction on a single database may connect earlier.
+     */
+    private boolean waitsForHibernate() {
+        Object session = database().isLazy() || (database().isPlain() && !fences.isEmpty())
+                ? null
+                : manager.unconnectedSession();
+        if (session != null) {
+            hooks().hookInSession(session);
+        }
+        return session != null;
+    }
+
+    /** Whether the application can still select the database. No statement of ours may come first. */
+    private boolean routesLate() {
+        return holder != null
+                && (waitsForHibernate() || (database().routesLate() && !FencedDatabase.hasTarget(connection())));
+    }
+
+    /** Whether a holder belongs to this transaction, and would take a connection from the pool if it were used. */
+    boolean isUnconnected(Object other) {
+        return holder == other && (manager.unconnectedSession() != null || !FencedDatabase.hasTarget(connection()));
     }
 
     /**
      * Identifies the database session, so that its statements can be ended from outside. With a lazy proxy this is put off where possible,
      * because it would take a connection from the pool before the application needs one.
      */
-    private void identifySessionInTime(boolean isJoined) {
-        boolean isVirtual = VirtualThreads.isCurrent();
-        if (fences.isEmpty()) {
-            // Timeouts and handovers also interrupt work that is not fenced.
-            if (isVirtual && holder != null && !WorkContext.current().isEmpty() && !isLazy()) {
-                prepareCancellation(null);
-            }
-            return;
-        }
+    private void identifySessionInTime(boolean isConnected) {
         boolean isLazy = isLazy();
-        if (isLazy && own == null && !database().needsTags() && !isVirtual) {
+        if (isLazy && own == null && !database().needsTags() && !VirtualThreads.isCurrent()) {
             return;
         }
-        // The identification can wait for the first statement on a lazy connection, with two exceptions. A joined
-        // transaction already has its connection, because join() has used it. A job's run under JPA might never be
-        // identified, because the provider's statements can bypass the hook.
+        // A job's run under JPA might never be identified later, because the provider's statements can bypass the hook.
         boolean isRun = fences.stream().anyMatch(fence -> fence.grant().run != null);
         boolean canWait = isLazy && own == null && !(isRun && manager.defersWrites());
-        if (!isJoined && (database().routesLate() || canWait)) {
+        if (!isConnected && (database().routesLate() || canWait)) {
             hooks().beforeNextStatement(() -> {
                 // Connects first, so that an exhausted pool causes one timeout, and not one per fencing statement.
                 connection().getMetaData();
                 identifySession(null);
             });
         } else {
-            identifySession(isJoined || manager.defersWrites() ? null : hooks());
+            identifySession(isConnected || manager.defersWrites() ? null : hooks());
         }
     }
 
@@ -170,14 +207,12 @@ final class FencedTransaction {
     }
 
     private void prepareCancellation(@Nullable FencingSettings settings) {
-        try {
+        BestEffort.run("prepare the cancellation of a statement", () -> {
             Runnable request = database().cancelRequest(connection(), tags(), settings);
             if (request != null) {
                 cancellation = new StatementCancellation(Pools.physical(connection()), request);
             }
-        } catch (SQLException closed) {
-            // The application's next statement reports the closed connection.
-        }
+        });
     }
 
     /** Whether a statement is ended on the server if an interrupt closes its socket. */
@@ -193,13 +228,10 @@ final class FencedTransaction {
         if (VirtualThreads.isCurrent()) {
             prepareCancellation(fences.get(0).grant().settings);
         }
-        try {
-            if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
-                List<Mark> marks = fences.stream().map(Fence::mark).toList();
-                database().sessionNames.add(rows(fences.get(0).grant()), marks, ofFirstStatement);
-            }
-        } catch (SQLException closed) {
-            // The application's next statement reports the closed connection.
+        if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
+            BestEffort.run(
+                    "name a session",
+                    () -> database().sessionNames.add(rows(fences.get(0).grant()), marks(), ofFirstStatement));
         }
     }
 
@@ -217,13 +249,11 @@ final class FencedTransaction {
     }
 
     private void tag() {
-        try {
-            tags().add(
-                            rows(fences.get(0).grant()),
-                            fences.stream().map(Fence::mark).toList());
-        } catch (SQLException closed) {
-            // The application's next statement reports the closed connection.
-        }
+        BestEffort.run("tag a session", () -> tags().add(rows(fences.get(0).grant()), marks()));
+    }
+
+    private List<Mark> marks() {
+        return fences.stream().map(Fence::mark).toList();
     }
 
     /** Lets the end of a grant abort this transaction until its completion begins. Spring skips the listeners if a callback fails the commit. */
@@ -275,7 +305,8 @@ final class FencedTransaction {
         if (verifies(grant)) {
             return;
         }
-        Connection connection = manager.database() == null ? null : connection();
+        // A transaction without a connection has no snapshot yet.
+        Connection connection = manager.database() == null || routesLate() ? null : connection();
         try {
             if (connection != null
                     && SqlDialect.of(connection) != null
@@ -291,8 +322,7 @@ final class FencedTransaction {
         }
         add(grant, connection);
         grant.joined.add(this);
-        allowAbort(verifies(grant) ? List.of(grant) : List.of(), true);
-        identifySessionInTime(true);
+        watchSession(verifies(grant) ? List.of(grant) : List.of(), true);
     }
 
     private void add(Grant grant, @Nullable Connection busy) {
@@ -355,7 +385,7 @@ final class FencedTransaction {
         boolean enters = part.claimTime();
         try {
             ConnectionHooks.Action watch = () -> part.watchForRollback(rows(part.grant), hooks());
-            if (database().routesLate()) {
+            if (database().routesLate() || waitsForHibernate()) {
                 hooks().beforeNextStatement(watch);
             } else {
                 watch.run();

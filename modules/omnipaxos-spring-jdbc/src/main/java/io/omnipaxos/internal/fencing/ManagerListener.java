@@ -5,6 +5,7 @@ import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.internal.transaction.Listeners;
 import io.omnipaxos.internal.transaction.OwnCallback;
+import io.omnipaxos.internal.transaction.PersistenceContexts;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +100,18 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
     /** Whether the manager may hold writes back until the commit, as JPA does. */
     boolean defersWrites() {
         return !(manager instanceof DataSourceTransactionManager);
+    }
+
+    /** Whether it can be known that the current transaction has its connection. Other JPA providers than Hibernate may connect late. */
+    boolean revealsConnection() {
+        return !defersWrites() || PersistenceContexts.sessionOf(manager) != null;
+    }
+
+    /** Returns the Hibernate session of the current transaction if it has no connection yet. */
+    @Nullable
+    Object unconnectedSession() {
+        Object session = defersWrites() ? PersistenceContexts.sessionOf(manager) : null;
+        return session == null || PersistenceContexts.isConnected(session) ? null : session;
     }
 
     /** Whether only the library is called after the current transaction's commit. JPA providers have callbacks of their own. */

@@ -55,6 +55,9 @@ public enum NonPublicMember {
     /** What Spring gives to the application as the connection of its transaction. */
     HELD_CONNECTION("currentConnection", "org.springframework.jdbc.datasource.ConnectionHolder"),
 
+    /** What takes the connection of a JPA transaction when JDBC code first needs it. */
+    CONNECTION_HANDLE("connectionHandle", "org.springframework.jdbc.datasource.ConnectionHolder"),
+
     /** The threshold of the leak detection applies to a whole pool. */
     HIKARI_CANCEL_LEAK_TASK("cancelLeakTask()", "com.zaxxer.hikari.pool.ProxyConnection"),
 

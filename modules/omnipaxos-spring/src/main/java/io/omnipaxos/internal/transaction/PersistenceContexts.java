@@ -1,11 +1,15 @@
 package io.omnipaxos.internal.transaction;
 
+import java.lang.reflect.Array;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The JPA entity managers that are bound to the calling thread. Uses reflection, because this module does not depend on JPA. */
@@ -14,9 +18,17 @@ public final class PersistenceContexts {
     private static final String HOLDER = "org.springframework.orm.jpa.EntityManagerHolder";
     private static final String SESSION = "org.hibernate.Session";
     private static final String STATISTICS = "org.hibernate.stat.SessionStatistics";
+    private static final String PROXY = "org.springframework.orm.jpa.EntityManagerProxy";
+    private static final String IMPLEMENTOR = "org.hibernate.engine.spi.SharedSessionContractImplementor";
+    private static final String COORDINATOR = "org.hibernate.engine.jdbc.spi.JdbcCoordinator";
+    private static final String CONNECTION = "org.hibernate.resource.jdbc.LogicalConnection";
+
+    /** The interface that {@link #beforeEachStatement} implements with a proxy. */
+    public static final String LISTENER = "org.hibernate.SessionEventListener";
 
     /** The types whose methods are called by reflection. */
-    public static final List<String> REFLECTED_TYPES = List.of(HOLDER, SESSION, STATISTICS);
+    public static final List<String> REFLECTED_TYPES =
+            List.of(HOLDER, SESSION, STATISTICS, PROXY, IMPLEMENTOR, COORDINATOR, CONNECTION);
 
     private PersistenceContexts() {}
 
@@ -39,6 +51,39 @@ public final class PersistenceContexts {
         } catch (IllegalStateException closedOrStateless) {
             return false;
         }
+    }
+
+    /** Returns the Hibernate session of a manager's current transaction, or null if it has none. */
+    public static @Nullable Object sessionOf(Object manager) {
+        Object resource = manager instanceof ResourceTransactionManager local
+                ? TransactionSynchronizationManager.getResource(local.getResourceFactory())
+                : null;
+        Object entities = call(resource, HOLDER, "getEntityManager");
+        Object target = call(entities, PROXY, "getTargetEntityManager");
+        Object session = target != null ? target : entities;
+        return session != null && supertype(session.getClass(), IMPLEMENTOR) != null ? session : null;
+    }
+
+    /** Whether a session has its connection. With {@code provider_disables_autocommit}, it connects only for its first statement. */
+    public static boolean isConnected(Object session) {
+        Object connection = call(call(session, IMPLEMENTOR, "getJdbcCoordinator"), COORDINATOR, "getLogicalConnection");
+        return Boolean.TRUE.equals(call(connection, CONNECTION, "isPhysicallyConnected"));
+    }
+
+    /** Runs an action whenever a session is about to prepare a statement, until the session is closed. */
+    public static void beforeEachStatement(Object session, Runnable action) {
+        ClassLoader loader = session.getClass().getClassLoader();
+        Class<?> type = ClassUtils.resolveClassName(LISTENER, loader);
+        Object listeners = Array.newInstance(type, 1);
+        Array.set(listeners, 0, Proxy.newProxyInstance(loader, new Class<?>[] {type}, (proxy, method, arguments) -> {
+            if (method.getName().equals("jdbcPrepareStatementStart")) {
+                action.run();
+            }
+            return method.getDeclaringClass() == Object.class ? method.invoke(action, arguments) : null;
+        }));
+        Method add = ClassUtils.getMethod(
+                ClassUtils.resolveClassName(SESSION, loader), "addEventListeners", listeners.getClass());
+        ReflectionUtils.invokeMethod(add, session, listeners);
     }
 
     /** Returns null unless the target is of the type. */
