@@ -45,6 +45,7 @@ final class FencedTransaction {
     private RowAddresses addresses = RowAddresses.NONE;
     private OpenTransactions.@Nullable Entry abortable;
     private boolean isCommitting;
+    private @Nullable RuntimeException reasonForRollback;
 
     /** Cancels the running statement. It is set only on a virtual thread, and is also read by a thread that aborts the transaction. */
     private volatile @Nullable StatementCancellation cancellation;
@@ -412,6 +413,10 @@ final class FencedTransaction {
         returned = grant;
     }
 
+    void throwAfterRollback(RuntimeException reason) {
+        reasonForRollback = reason;
+    }
+
     void beforeRollback() {
         forbidAbort();
         removeHooks();
@@ -457,7 +462,7 @@ final class FencedTransaction {
             abortable.resume();
         }
         try {
-            status.flush();
+            ThreadTransactions.rollBackOnFailure(status::flush);
         } finally {
             forbidAbort();
         }
@@ -547,6 +552,8 @@ final class FencedTransaction {
     /** Tells the run what became of this transaction, because the application may catch the exception. */
     void ended(boolean committed, @Nullable Throwable failure, boolean isOfRollback) {
         forbidAbort();
+        // Spring does not announce the rollback after a synchronization has failed the commit.
+        removeHooks();
         if (committed && freed != null) {
             freed.freed();
         }
@@ -568,6 +575,9 @@ final class FencedTransaction {
         }
         if (failure != null && isOfRollback && !isCommitting) {
             explainAbort(failure);
+        }
+        if (reasonForRollback != null && failure == null && isOfRollback) {
+            throw reasonForRollback;
         }
     }
 

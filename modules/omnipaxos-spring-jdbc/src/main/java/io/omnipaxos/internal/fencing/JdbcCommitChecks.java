@@ -11,14 +11,15 @@ final class JdbcCommitChecks implements CommitChecks {
 
     @Override
     public boolean verifiesAtCommit(FencedLock lock) {
-        List<FencedTransaction> open = Fencing.JDBC_PRESENT ? ManagerListener.open() : List.of();
+        List<FencedTransaction> open = ThreadTransactions.open();
         return !open.isEmpty() && open.get(open.size() - 1).verifiesAtCommit(lock);
     }
 
     @Override
     public void failSilentRollback(String work) {
         if (Fencing.JDBC_PRESENT) {
-            CurrentTransaction.beforeCommit(() -> AbortedTransactions.check(work));
+            CurrentTransaction.beforeCommit(() -> ThreadTransactions.rollBackOnFailure(
+                    () -> AbortedTransactions.check(work, ThreadTransactions::isUnconnected)));
         }
     }
 }

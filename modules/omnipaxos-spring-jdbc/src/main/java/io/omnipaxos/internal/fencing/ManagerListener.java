@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
@@ -156,7 +157,13 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
     public void beforeBegin(TransactionExecution execution) {
         if (execution.isNewTransaction()) {
             FencedTransaction transaction = new FencedTransaction(this, execution);
-            transaction.beforeBegin(Grant.current());
+            try {
+                transaction.beforeBegin(Grant.current());
+            } catch (RuntimeException refused) {
+                // Spring does not report this failure to the listeners that have already seen the transaction.
+                listeners().takeWhile(other -> other != this).forEach(other -> other.afterBegin(execution, refused));
+                throw refused;
+            }
             List<FencedTransaction> open = new ArrayList<>(open());
             open.add(transaction);
             OPEN.set(List.copyOf(open));
@@ -196,7 +203,20 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
 
     @Override
     public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
-        end(execution, failure, true);
+        try {
+            end(execution, failure, true);
+        } catch (RuntimeException reason) {
+            // Spring would skip the remaining listeners.
+            listeners()
+                    .dropWhile(other -> other != this)
+                    .skip(1)
+                    .forEach(other -> other.afterRollback(execution, failure));
+            throw reason;
+        }
+    }
+
+    private Stream<TransactionExecutionListener> listeners() {
+        return ((ConfigurableTransactionManager) manager).getTransactionExecutionListeners().stream();
     }
 
     private static void end(TransactionExecution execution, @Nullable Throwable failure, boolean isRollback) {

@@ -87,8 +87,9 @@ final class SessionNames {
 
     private static void setLocal(String setting, JdbcRows rows, @Nullable ConnectionHooks hooks) throws SQLException {
         String sql = "SET LOCAL " + setting;
-        if (hooks == null || !hooks.beforeNextStatement(() -> rows.update(sql))) {
-            rows.update(sql);
+        ConnectionHooks.Action set = () -> BestEffort.run("change a setting of a transaction", () -> rows.update(sql));
+        if (hooks == null || !hooks.beforeNextStatement(set)) {
+            set.run();
         }
     }
 
@@ -104,13 +105,11 @@ final class SessionNames {
         @Override
         public void beforeCommit(boolean readOnly) {
             String sql = "SELECT set_config('application_name', ?, false), set_config('application_name', ?, true)";
-            try {
+            BestEffort.run("restore the name of a session", () -> {
                 if (name(physical).contains(SUFFIX + ":")) {
                     rows.query(sql, row -> true, original, name(physical));
                 }
-            } catch (SQLException failure) {
-                // The verification reports it.
-            }
+            });
         }
 
         @Override
@@ -120,16 +119,14 @@ final class SessionNames {
 
         @Override
         public void afterCompletion(int status) {
-            try {
+            BestEffort.run("restore the name of a session", () -> {
                 if (status != STATUS_UNKNOWN && rows.connection().isClosed() && !physical.isClosed()) {
                     keepsConnections.set(false);
                 }
                 if (name(physical).contains(SUFFIX + ":")) {
                     rename(original);
                 }
-            } catch (SQLException failure) {
-                LOGGER.debug("Could not restore the name of a session", failure);
-            }
+            });
         }
 
         @SuppressWarnings("try")

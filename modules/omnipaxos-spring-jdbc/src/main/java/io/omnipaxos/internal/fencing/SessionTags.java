@@ -84,38 +84,32 @@ final class SessionTags implements TransactionSynchronization {
 
     @Override
     public void afterCommit() {
-        release(true);
+        BestEffort.run("release the tags of a session", () -> release(true));
     }
 
     @Override
     public void afterCompletion(int status) {
-        release(status == STATUS_COMMITTED);
+        BestEffort.run("release the tags of a session", () -> release(status == STATUS_COMMITTED));
     }
 
-    private void release(boolean committed) {
+    private void release(boolean committed) throws SQLException {
         if (rows == null || physical == null || names.isEmpty()) {
             return;
         }
         Object[] held = names.toArray();
         names.clear();
         marks.clear();
-        try {
-            JdbcRows own = rows;
-            if (own.connection().isClosed()) {
-                // If a JPA provider returns its connection with each commit, tags would reach the next users.
-                if (committed && !physical.isClosed()) {
-                    isEnabled.set(false);
-                }
-                own = new JdbcRows(physical, own.dialect(), own.table(), own.timeoutSeconds());
+        JdbcRows own = rows;
+        if (own.connection().isClosed()) {
+            // If a JPA provider returns its connection with each commit, tags would reach the next users.
+            if (committed && !physical.isClosed()) {
+                isEnabled.set(false);
             }
-            // As a query, because MySQL's driver refuses other statements on a read-only connection.
-            own.query(
-                    "SELECT " + String.join(", ", Collections.nCopies(held.length, "RELEASE_LOCK(?)")),
-                    row -> true,
-                    held);
-        } catch (SQLException failure) {
-            LOGGER.debug("Could not release the tags of a fenced transaction", failure);
+            own = new JdbcRows(physical, own.dialect(), own.table(), own.timeoutSeconds());
         }
+        // As a query, because MySQL's driver refuses other statements on a read-only connection.
+        own.query(
+                "SELECT " + String.join(", ", Collections.nCopies(held.length, "RELEASE_LOCK(?)")), row -> true, held);
     }
 
     /** Returns the name of a tag that the session holds, or null. Any thread may ask. */

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -24,17 +25,21 @@ public final class AbortedTransactions {
                 + " Catch the exception outside the transaction, or avoid it, for example with ON CONFLICT DO NOTHING";
     }
 
-    public static void check(String work) {
+    /** @param isUnconnected selects the connection holders whose transactions have executed no statement */
+    public static void check(String work, Predicate<Object> isUnconnected) {
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof ConnectionHolder holder && holder.getConnectionHandle() != null) {
-                check(holder, work);
+                check(holder, work, isUnconnected);
             }
         }
     }
 
-    private static void check(ConnectionHolder holder, String work) {
+    private static void check(ConnectionHolder holder, String work, Predicate<Object> isUnconnected) {
         try {
+            if (isUnconnected.test(holder)) {
+                return;
+            }
             Connection connection = holder.getConnection();
             if ("PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
                 try (Statement statement = connection.createStatement()) {

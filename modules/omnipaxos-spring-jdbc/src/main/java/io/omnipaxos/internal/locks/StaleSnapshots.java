@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.locks;
 
+import io.omnipaxos.internal.fencing.ThreadTransactions;
 import io.omnipaxos.internal.transaction.PersistenceContexts;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -103,6 +104,10 @@ final class StaleSnapshots {
                 if (resource.getValue() instanceof ConnectionHolder holder && holder.getConnectionHandle() != null) {
                     Boolean repeatable = known.get(resource.getKey());
                     try {
+                        if (repeatable == null && ThreadTransactions.isUnconnected(holder)) {
+                            // It has read nothing, and the application may not have selected its database yet.
+                            continue;
+                        }
                         if (repeatable == null) {
                             repeatable = holder.getConnection().getTransactionIsolation()
                                     == Connection.TRANSACTION_REPEATABLE_READ;

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.locks;
 
+import io.omnipaxos.internal.fencing.ThreadTransactions;
 import io.omnipaxos.internal.transaction.Listeners;
 import io.omnipaxos.internal.transaction.OwnCallback;
 import io.omnipaxos.internal.transaction.PersistenceContexts;
@@ -70,7 +71,7 @@ public final class TransactionWatcher implements TransactionExecutionListener, O
                 // The flush can take long. Other managers would pass it to synchronizations that have already closed
                 // their resources.
                 if (flushesOnCommit && !status.isReadOnly()) {
-                    status.flush();
+                    ThreadTransactions.rollBackOnFailure(status::flush);
                 }
                 locking.verify();
             }
