@@ -32,6 +32,8 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
     /** The time for the server to report a timeout, before the connection is given up. */
     private static final int CANCELLATION_SECONDS = 2;
 
+    private static final int MYSQL_SYNTAX_ERROR = 1064;
+
     /** Lowers PostgreSQL's idle timeout for the rest of the transaction, so that a vanished client does not keep the row locked. */
     static final String LIMIT_SILENCE =
             """
@@ -83,10 +85,17 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
      * does H2, up to its lock timeout.
      */
     boolean isWritable(String id) throws SQLException {
-        String skip = dialect == SqlDialect.MYSQL ? "/*!80001 SKIP LOCKED */ /*M!100600 SKIP LOCKED */" : "SKIP LOCKED";
-        return dialect == SqlDialect.H2
-                || !query("SELECT token FROM " + table + WHERE_RESOURCE + " FOR UPDATE " + skip, row -> true, id)
-                        .isEmpty();
+        String sql = "SELECT token FROM " + table + WHERE_RESOURCE + " FOR UPDATE";
+        try {
+            return dialect == SqlDialect.H2
+                    || !query(sql + " SKIP LOCKED", row -> true, id).isEmpty();
+        } catch (SQLException failure) {
+            // SQL filters reject a comment that depends on the version, and a proxy may report another version.
+            if (failure.getErrorCode() != MYSQL_SYNTAX_ERROR) {
+                throw failure;
+            }
+            return !query(sql, row -> true, id).isEmpty();
+        }
     }
 
     @Override

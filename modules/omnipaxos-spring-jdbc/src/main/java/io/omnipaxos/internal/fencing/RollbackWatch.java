@@ -1,9 +1,12 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import java.sql.BatchUpdateException;
+import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.sql.Savepoint;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +22,7 @@ import org.springframework.dao.ConcurrencyFailureException;
  */
 final class RollbackWatch {
 
+    private static final String SAVEPOINT = "omnipaxos_run";
     private static final int NO_SUCH_SAVEPOINT = 1305;
     private static final int LOCK_WAIT_TIMEOUT = 1205;
 
@@ -36,19 +40,25 @@ final class RollbackWatch {
 
     private final Map<String, Long> counters = new HashMap<>();
     private final ConnectionHooks hooks;
+    private final Savepoint savepoint;
     private volatile boolean sawRollback;
     private volatile boolean sawLockTimeout;
     private volatile boolean sawFailedBatch;
     private volatile boolean sawFailedMixedBatch;
     private volatile boolean sawBatchWithSeveralFailures;
 
-    private RollbackWatch(ConnectionHooks hooks) {
+    private RollbackWatch(ConnectionHooks hooks, Savepoint savepoint) {
         this.hooks = hooks;
+        this.savepoint = savepoint;
     }
 
+    /** Uses JDBC's methods for the savepoint, because SQL filters such as Druid's wall reject the statements. */
+    @SuppressWarnings("try")
     static RollbackWatch begin(JdbcRows rows, ConnectionHooks hooks) throws SQLException {
-        RollbackWatch watch = new RollbackWatch(hooks);
-        rows.update("SAVEPOINT omnipaxos_run");
+        RollbackWatch watch;
+        try (NetworkTimeout bound = rows.bound()) {
+            watch = new RollbackWatch(hooks, rows.connection().setSavepoint(SAVEPOINT));
+        }
         rows.query(COUNTERS, row -> watch.counters.merge(row.getString(1), -row.getLong(2), Long::sum));
         hooks.watchFailures(watch::note);
         return watch;
@@ -107,9 +117,14 @@ final class RollbackWatch {
     }
 
     /** Returns false if the savepoint is gone. */
-    private static boolean releaseSavepoint(JdbcRows rows) throws SQLException {
-        try {
-            rows.update("RELEASE SAVEPOINT omnipaxos_run");
+    @SuppressWarnings("try")
+    private boolean releaseSavepoint(JdbcRows rows) throws SQLException {
+        try (NetworkTimeout bound = rows.bound()) {
+            if (releasesOnServer(rows.connection().getMetaData())) {
+                rows.connection().releaseSavepoint(savepoint);
+            } else {
+                rows.update("RELEASE SAVEPOINT " + SAVEPOINT);
+            }
             return true;
         } catch (SQLException failure) {
             if (failure.getErrorCode() != NO_SUCH_SAVEPOINT) {
@@ -117,6 +132,13 @@ final class RollbackWatch {
             }
             return false;
         }
+    }
+
+    /** Older versions of MySQL's driver ignore {@code releaseSavepoint}, which would hide a rollback. */
+    private static boolean releasesOnServer(DatabaseMetaData driver) throws SQLException {
+        return driver.getDriverName().startsWith("MariaDB")
+                || (driver.getDriverName().startsWith("MySQL")
+                        && driver.getDriverMajorVersion() * 100 + driver.getDriverMinorVersion() >= 804);
     }
 
     /** A switch of auto-commit counts like any other {@code SET}, so it does not excuse the job's own rollback. */
