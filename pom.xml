@@ -544,6 +544,7 @@
                 <module>benchmarks</module>
                 <module>integration-tests/companions</module>
                 <module>integration-tests/reactive</module>
+                <module>integration-tests/transactions</module>
                 <module>integration-tests/compatibility</module>
                 <module>integration-tests/fault-suite</module>
                 <module>release</module>

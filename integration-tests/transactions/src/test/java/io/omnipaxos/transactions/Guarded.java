@@ -1,0 +1,27 @@
+package io.omnipaxos.transactions;
+
+import io.omnipaxos.spring.Exclusive;
+import io.omnipaxos.spring.RunOnce;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Runs the statements of a test in a transaction, under each of some annotations. */
+class Guarded {
+
+    @Exclusive(waitFor = "30s")
+    @Transactional
+    public void locked(Runnable statements) {
+        statements.run();
+    }
+
+    @Exclusive(waitFor = "30s", fenced = true)
+    @Transactional
+    public void fenced(Runnable statements) {
+        statements.run();
+    }
+
+    @RunOnce("work")
+    @Transactional
+    public void once(Runnable statements) {
+        statements.run();
+    }
+}

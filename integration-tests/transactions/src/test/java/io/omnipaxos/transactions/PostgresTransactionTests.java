@@ -1,0 +1,221 @@
+package io.omnipaxos.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.omnipaxos.lock.FencedLock;
+import io.omnipaxos.lock.FencedLocks;
+import io.omnipaxos.transactions.Stack.Threads;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.UnexpectedRollbackException;
+
+/** The library's callbacks leave the application's transaction as plain Spring would. */
+@Tag("long")
+@Tag("gate")
+class PostgresTransactionTests {
+
+    @RegisterExtension
+    static final Database DATABASE = new Database(Database.Product.POSTGRESQL);
+
+    private final long id = DATABASE.reserveIds();
+    private Application application;
+    private Guarded guarded;
+
+    private void start(Access access, Pool pool) throws SQLException {
+        Stack stack = new Stack(Work.JOINS_CALLER, access, pool, Threads.PLATFORM, Database.Product.POSTGRESQL);
+        application = new Application(stack, DATABASE, Guarded.class);
+        guarded = application.bean(Guarded.class);
+    }
+
+    @AfterEach
+    void stop() {
+        Access.TENANT.remove();
+        Access.AFTER_INSERT.remove();
+        if (application != null) {
+            boolean hasAllConnections = application.hasReturnedAllConnections();
+            application.close();
+            assertThat(hasAllConnections)
+                    .as("all connections are back in the pool")
+                    .isTrue();
+        }
+    }
+
+    private void insert(long row) {
+        application.client.insert().accept(row);
+    }
+
+    private void insertForTenant() {
+        Access.TENANT.set(Database.TENANT);
+        insert(id);
+    }
+
+    @Test
+    void noFailedCallOfAFencedLockDoesMoreHarmThanInPlainSpring() throws SQLException {
+        FailureSweep.verify(
+                new Stack(
+                        Work.FENCED_LOCK,
+                        Access.DELAYED_JPA,
+                        Pool.HIKARI_WITHOUT_AUTO_COMMIT,
+                        Threads.PLATFORM,
+                        Database.Product.POSTGRESQL),
+                DATABASE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LAZY_PROXY_WITH_ROUTING", "DELAYED_JPA_WITH_ROUTING"})
+    @SuppressWarnings("try")
+    void theTenantCanBeSelectedAfterALockOrWithinAFencedMethod(Access access) throws SQLException {
+        start(access, Pool.HIKARI);
+        List<Runnable> calls = List.of(
+                () -> application.transactions.executeWithoutResult(status -> {
+                    try (FencedLock lock =
+                            application.bean(FencedLocks.class).tryLock("key").orElseThrow()) {
+                        insertForTenant();
+                    }
+                }),
+                () -> guarded.fenced(this::insertForTenant),
+                () -> application.transactions.executeWithoutResult(status -> guarded.fenced(this::insertForTenant)));
+
+        for (Runnable call : calls) {
+            application.call(call);
+
+            assertThat(DATABASE.committed(Database.DEFAULT, id)).isEmpty();
+            assertThat(DATABASE.committed(Database.TENANT, id)).containsExactly(0);
+            DATABASE.server().execute("delete from tenant.booking");
+        }
+    }
+
+    @Test
+    void runOnceWorkWithoutAStatementTakesNoConnection() throws SQLException {
+        start(Access.DELAYED_JPA, Pool.HIKARI);
+        Fault none = Fault.none();
+
+        application.call(() -> {
+            none.arm();
+            guarded.once(() -> {});
+        });
+
+        assertThat(none.requests()).isEmpty();
+    }
+
+    @Test
+    void runOnceWorkThatPostgresHasAbortedIsRolledBack() throws SQLException {
+        start(Access.JPA, Pool.TOMCAT);
+        JdbcTemplate jdbc = new JdbcTemplate(application.client.source());
+        Runnable catching = () ->
+                assertThatExceptionOfType(DataAccessException.class).isThrownBy(() -> jdbc.execute("select 1 / 0"));
+
+        assertThatExceptionOfType(UnexpectedRollbackException.class).isThrownBy(() -> guarded.once(catching));
+
+        jdbc.update("insert into booking values (?)", id);
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(0);
+    }
+
+    /** As when an entity listener gets no connection for a transaction of its own. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTransactionExceptionInTheFlushIsRolledBack(boolean fenced) throws SQLException {
+        start(Access.JPA, Pool.TOMCAT);
+        Runnable statements = () -> {
+            insert(id);
+            insert(id + 1);
+            Access.AFTER_INSERT.set(() -> {
+                throw new CannotCreateTransactionException("No connection for the audit");
+            });
+        };
+        Runnable call = fenced
+                ? () -> guarded.fenced(statements)
+                : () -> application.transactions.executeWithoutResult(status -> guarded.locked(statements));
+
+        assertThatExceptionOfType(CannotCreateTransactionException.class).isThrownBy(call::run);
+
+        Access.AFTER_INSERT.remove();
+        application.transactions.executeWithoutResult(status -> insert(id + 2));
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(2);
+    }
+
+    @Test
+    void otherListenersSeeTheEndOfEachTransactionThatTheySawBegin() throws SQLException {
+        start(Access.JDBC_TEMPLATE, Pool.HIKARI);
+        ConfigurableTransactionManager manager = (ConfigurableTransactionManager) application.client.manager();
+        OpenTransactions first = new OpenTransactions();
+        OpenTransactions last = new OpenTransactions();
+        List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+        listeners.add(0, first);
+        listeners.add(last);
+        manager.setTransactionExecutionListeners(listeners);
+        JdbcTemplate jdbc = new JdbcTemplate(application.client.source());
+
+        application.call(() -> {
+            new Fault(Fault.Kind.LASTING, 1).arm();
+            assertThatException().isThrownBy(() -> guarded.fenced(() -> insert(id)));
+        });
+        assertThatExceptionOfType(UnexpectedRollbackException.class)
+                .isThrownBy(
+                        () -> guarded.once(() -> assertThatException().isThrownBy(() -> jdbc.execute("select 1 / 0"))));
+
+        assertThat(first.begun).isEqualTo(2).isEqualTo(first.ended);
+        assertThat(last.begun).isOne().isEqualTo(last.ended);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JPA", "DELAYED_JPA", "DELAYED_JPA_WITH_ROUTING"})
+    @EnabledForJreRange(min = JRE.JAVA_21)
+    void anInterruptOfAVirtualThreadEndsAnUnfencedStatement(Access access) throws SQLException {
+        start(access, Pool.HIKARI);
+        String waiting = "select pid from pg_stat_activity where wait_event_type = 'Lock'";
+        try (Connection holder = DATABASE.server().connect()) {
+            holder.setAutoCommit(false);
+            holder.createStatement().execute("insert into app.booking values (" + id + ")");
+            Future<?> call = new VirtualThreadTaskExecutor().submit(() -> guarded.locked(() -> insert(id)));
+            await().until(() -> !DATABASE.server().query(waiting).isEmpty());
+
+            call.cancel(true);
+
+            await().until(() -> DATABASE.server().query(waiting).isEmpty());
+        }
+    }
+
+    private static final class OpenTransactions implements TransactionExecutionListener {
+
+        private int begun;
+        private int ended;
+
+        @Override
+        public void beforeBegin(TransactionExecution transaction) {
+            begun++;
+        }
+
+        @Override
+        public void afterBegin(TransactionExecution transaction, Throwable failure) {
+            ended += failure == null ? 0 : 1;
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution transaction, Throwable failure) {
+            ended++;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.omnipaxos.transactions;
+
+import io.omnipaxos.transactions.Database.Product;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** One application to test. */
+record Stack(Work work, Access access, Pool pool, Threads threads, Product product) {
+
+    enum Threads {
+        PLATFORM,
+        VIRTUAL
+    }
+
+    /** Adds stacks until each value has occurred with each value of every other column. */
+    static List<Stack> coveringAllPairs(List<Stack> required) {
+        List<Stack> candidates = all();
+        Set<List<Object>> missing = new HashSet<>();
+        candidates.forEach(stack -> missing.addAll(stack.pairs()));
+        List<Stack> chosen = new ArrayList<>(required);
+        chosen.forEach(stack -> stack.pairs().forEach(missing::remove));
+        while (!missing.isEmpty()) {
+            Stack best = candidates.stream()
+                    .max(Comparator.comparingLong(stack ->
+                            stack.pairs().stream().filter(missing::contains).count()))
+                    .orElseThrow();
+            chosen.add(best);
+            best.pairs().forEach(missing::remove);
+        }
+        return chosen;
+    }
+
+    private static List<Stack> all() {
+        List<Stack> all = new ArrayList<>();
+        for (Work work : Work.values()) {
+            for (Access access : Access.values()) {
+                for (Pool pool : Pool.values()) {
+                    for (Threads threads : Threads.values()) {
+                        for (Product product : Product.values()) {
+                            all.add(new Stack(work, access, pool, threads, product));
+                        }
+                    }
+                }
+            }
+        }
+        return all;
+    }
+
+    private List<List<Object>> pairs() {
+        List<Object> values = List.of(work, access, pool, threads, product);
+        List<List<Object>> pairs = new ArrayList<>();
+        for (int first = 0; first < values.size(); first++) {
+            for (int second = first + 1; second < values.size(); second++) {
+                pairs.add(List.of(values.get(first), values.get(second)));
+            }
+        }
+        return pairs;
+    }
+
+    /** In database mode on PostgreSQL, the application's own commit verifies and releases a lock. */
+    boolean usesDatabaseMode() {
+        return work == Work.FENCED_LOCK && product == Product.POSTGRESQL && !access.routes();
+    }
+
+    @Override
+    public String toString() {
+        return work + " " + access + " " + pool + " " + threads + " " + product;
+    }
+}

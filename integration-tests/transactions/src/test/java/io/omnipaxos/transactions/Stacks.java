@@ -1,0 +1,34 @@
+package io.omnipaxos.transactions;
+
+import static io.omnipaxos.transactions.Database.Product.MARIADB;
+import static io.omnipaxos.transactions.Database.Product.POSTGRESQL;
+import static io.omnipaxos.transactions.Stack.Threads.PLATFORM;
+import static io.omnipaxos.transactions.Stack.Threads.VIRTUAL;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The stacks that are tested. */
+final class Stacks {
+
+    /** Combinations of more than two values in which the library could take a connection too early, or use SQL that is filtered. */
+    private static final List<Stack> REQUIRED = List.of(
+            new Stack(Work.FENCED_LOCK, Access.DELAYED_JPA, Pool.HIKARI, VIRTUAL, POSTGRESQL),
+            new Stack(Work.UNFENCED_JOB, Access.DELAYED_JPA, Pool.HIKARI_WITHOUT_AUTO_COMMIT, VIRTUAL, POSTGRESQL),
+            new Stack(Work.UNFENCED_JOB, Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI, VIRTUAL, POSTGRESQL),
+            new Stack(Work.FENCED_JOB, Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI, PLATFORM, MARIADB),
+            new Stack(Work.FENCED_JOB, Access.JDBC_TEMPLATE, Pool.DRUID_WITH_WALL, PLATFORM, MARIADB),
+            new Stack(Work.FENCED_JOB, Access.JPA, Pool.DRUID_WITH_WALL, VIRTUAL, POSTGRESQL));
+
+    private Stacks() {}
+
+    /** The system property {@code stacks} selects some of them with a regular expression. */
+    static Stream<Stack> on(Database.Product product) {
+        String pattern = System.getProperty("stacks", "");
+        return Stack.coveringAllPairs(REQUIRED).stream()
+                .filter(stack -> stack.product() == product)
+                .filter(stack ->
+                        Pattern.compile(pattern).matcher(stack.toString()).find());
+    }
+}

@@ -1,0 +1,12 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<configuration>
+    <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+        <encoder>
+            <pattern>%d{HH:mm:ss.SSS} %level [%thread] %logger{0}: %message%n</pattern>
+        </encoder>
+    </appender>
+    <!-- Thousands of failures are injected, and each would log a stack trace. -->
+    <root level="${tests.log:-OFF}">
+        <appender-ref ref="console"/>
+    </root>
+</configuration>
