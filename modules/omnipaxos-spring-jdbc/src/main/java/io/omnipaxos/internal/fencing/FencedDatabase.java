@@ -427,8 +427,8 @@ final class FencedDatabase {
             try {
                 return attempt(rows, settings, statements);
             } finally {
-                if (!autoCommit && !connection.isClosed()) {
-                    connection.setAutoCommit(false);
+                if (!autoCommit) {
+                    Pools.restoreAutoCommit(connection, false);
                 }
             }
         }

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
@@ -113,6 +114,27 @@ public final class Pools {
             }
         }
         return connection.unwrap(Connection.class);
+    }
+
+    /** Restores the mode of a borrowed connection, or else {@linkplain #discard discards} it. */
+    public static void restoreAutoCommit(Connection connection, boolean autoCommit) {
+        try {
+            connection.setAutoCommit(autoCommit);
+        } catch (SQLException | RuntimeException failure) {
+            discard(connection);
+        }
+    }
+
+    /**
+     * Closes the driver's connection, before a borrowed one with changed settings is returned. Not every pool resets them, and in the
+     * wrong auto-commit mode, the next user would lose a write or a rollback.
+     */
+    public static void discard(Connection connection) {
+        try {
+            physical(connection).close();
+        } catch (SQLException | RuntimeException closed) {
+            LoggerFactory.getLogger(Pools.class).debug("Could not discard a connection", closed);
+        }
     }
 
     /** Returns what PostgreSQL's driver takes for its server process. A pooler announces an id of its own, to route cancellations. */

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.database;
 
 import io.omnipaxos.internal.jdbc.LockWaits;
+import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -82,6 +83,7 @@ final class BorrowedConnection {
         try {
             return new BorrowedConnection(connection, direct, networkTimeout);
         } catch (SQLException | RuntimeException failure) {
+            Pools.discard(connection);
             JdbcUtils.closeConnection(connection);
             throw failure;
         }
@@ -184,7 +186,7 @@ final class BorrowedConnection {
 
     /** Waits for a running statement. */
     synchronized void giveBack() {
-        try (connection) {
+        try {
             if (lockWaits != null) {
                 lockWaits.close();
             }
@@ -195,6 +197,9 @@ final class BorrowedConnection {
             int unused = swapNetworkTimeout(connection, networkTimeout);
         } catch (SQLException | RuntimeException broken) {
             LOG.debug("Could not reset a connection", broken);
+            Pools.discard(connection);
+        } finally {
+            JdbcUtils.closeConnection(connection);
         }
     }
 }

@@ -89,20 +89,23 @@ public final class LogDatabase {
                             && String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:"));
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(true);
-            TableNames names = TableNames.resolve(dataSource, connection, platform, tablePrefix, clusterId);
-            Schema schema = new Schema(connection, platform, tablePrefix, names);
-            schema.prepare(create);
-            schema.verifyBinaryValues();
-            Map<Table, String> keys = Keys.verify(connection, names);
-            String noLockTable = schema.prepareLockTable(create);
-            boolean fencesInSlots = platform == Platform.POSTGRESQL && Pools.isUnmodified(dataSource);
-            if (noLockTable != null) {
-                LOG.info("{}", noLockTable);
+            try {
+                TableNames names = TableNames.resolve(dataSource, connection, platform, tablePrefix, clusterId);
+                Schema schema = new Schema(connection, platform, tablePrefix, names);
+                schema.prepare(create);
+                schema.verifyBinaryValues();
+                Map<Table, String> keys = Keys.verify(connection, names);
+                String noLockTable = schema.prepareLockTable(create);
+                boolean fencesInSlots = platform == Platform.POSTGRESQL && Pools.isUnmodified(dataSource);
+                if (noLockTable != null) {
+                    LOG.info("{}", noLockTable);
+                }
+                ServerChecks.run(connection, platform, names).forEach(warning -> LOG.warn("{}", warning));
+                LOG.info("Database mode uses the tables {}*", names.qualifiedPrefix());
+                return new Tables(platform, names, keys, noLockTable == null, fencesInSlots);
+            } finally {
+                Pools.restoreAutoCommit(connection, autoCommit);
             }
-            ServerChecks.run(connection, platform, names).forEach(warning -> LOG.warn("{}", warning));
-            connection.setAutoCommit(autoCommit);
-            LOG.info("Database mode uses the tables {}*", names.qualifiedPrefix());
-            return new Tables(platform, names, keys, noLockTable == null, fencesInSlots);
         } catch (OmniPaxosStartupException fault) {
             throw fault;
         } catch (SQLException | RuntimeException failure) {
