@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnipaxos.transactions.Trial.Violation;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -17,10 +18,12 @@ import java.util.Set;
  */
 final class FailureSweep implements AutoCloseable {
 
+    private static final int MAX_ATTEMPTS = 3;
+
     private final Stack stack;
     private final Database database;
     private final Set<Finding> ofControl = new HashSet<>();
-    private final List<String> wrong = new ArrayList<>();
+    private final Map<String, String> wrong = new LinkedHashMap<>();
     private Application application;
 
     private record Finding(Fault.Kind kind, String call, Violation violation) {}
@@ -51,7 +54,7 @@ final class FailureSweep implements AutoCloseable {
 
         assertThat(controlPoints).isPositive();
         assertThat(points).isPositive();
-        assertThat(wrong).as("failure points of %s", stack).isEmpty();
+        assertThat(wrong.values()).as("failure points of %s", stack).isEmpty();
         if (stack.work() == Work.UNFENCED_JOB) {
             assertThat(requests).as("connections and statements of %s", stack).isEqualTo(plainRequests);
         }
@@ -71,15 +74,27 @@ final class FailureSweep implements AutoCloseable {
     private int failEachCall(boolean isControl) throws SQLException {
         int points = 0;
         for (Fault.Kind kind : Fault.Kind.values()) {
-            for (int position = 1; failCall(isControl, new Fault(kind, position)); position++) {
+            Fault last = failCall(isControl, kind, Fault.none());
+            while (last.failedCall() != null) {
                 points++;
+                last = failCall(isControl, kind, last);
             }
         }
         return points;
     }
 
-    /** Returns false if the work has made too few calls for the fault. */
-    private boolean failCall(boolean isControl, Fault fault) throws SQLException {
+    /** Fails the call after the previous one. Some runs have further calls, as for a periodic query, and are then repeated. */
+    private Fault failCall(boolean isControl, Fault.Kind kind, Fault previous) throws SQLException {
+        for (int attempt = 1; ; attempt++) {
+            Fault fault = new Fault(kind, previous.position + 1);
+            run(isControl, fault);
+            if (fault.follows(previous) || attempt == MAX_ATTEMPTS) {
+                return fault;
+            }
+        }
+    }
+
+    private void run(boolean isControl, Fault fault) throws SQLException {
         Trial trial = Trial.run(application, isControl, fault);
         Set<Violation> violations = EnumSet.copyOf(trial.violations());
         Trial next = violations.isEmpty() ? Trial.run(application, isControl, Fault.none()) : null;
@@ -92,7 +107,8 @@ final class FailureSweep implements AutoCloseable {
         if (isControl) {
             ofControl.addAll(findings);
         } else if (!ofControl.containsAll(findings)) {
-            wrong.add(next == null ? trial.toString() : trial + ", and then " + next);
+            wrong.put(
+                    fault.kind + " " + fault.position, next == null ? trial.toString() : trial + ", and then " + next);
         }
         if (!findings.isEmpty()) {
             // The damage would spoil the remaining failure points.
@@ -100,7 +116,6 @@ final class FailureSweep implements AutoCloseable {
             application = new Application(stack, database);
             Trial.run(application, isControl, Fault.none());
         }
-        return fault.failedCall() != null;
     }
 
     @Override

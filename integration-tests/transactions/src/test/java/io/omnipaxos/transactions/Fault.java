@@ -22,7 +22,7 @@ public final class Fault {
     }
 
     final Kind kind;
-    private final int position;
+    final int position;
     private final List<String> calls = new ArrayList<>();
     private String failedCall;
     private List<String> callers = List.of();
@@ -82,6 +82,12 @@ public final class Fault {
     /** Returns null if the thread has made too few calls. */
     String failedCall() {
         return failedCall;
+    }
+
+    /** Whether the run has made the same calls as that of an earlier position, up to the failure there. */
+    boolean follows(Fault earlier) {
+        return calls.size() >= earlier.position
+                && calls.subList(0, earlier.position).equals(earlier.calls.subList(0, earlier.position));
     }
 
     /** Returns the library's methods on the stack of the failed call, the innermost first. */

@@ -2,6 +2,7 @@ package io.omnipaxos.transactions;
 
 import io.omnipaxos.transactions.Database.Product;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +16,7 @@ record Stack(Work work, Access access, Pool pool, Threads threads, Product produ
         VIRTUAL
     }
 
-    /** Adds stacks until each value has occurred with each value of every other column. */
+    /** Adds stacks until each value has occurred with each value of every other column, and prefers the rarer values. */
     static List<Stack> coveringAllPairs(List<Stack> required) {
         List<Stack> candidates = all();
         Set<List<Object>> missing = new HashSet<>();
@@ -23,10 +24,9 @@ record Stack(Work work, Access access, Pool pool, Threads threads, Product produ
         List<Stack> chosen = new ArrayList<>(required);
         chosen.forEach(stack -> stack.pairs().forEach(missing::remove));
         while (!missing.isEmpty()) {
-            Stack best = candidates.stream()
-                    .max(Comparator.comparingLong(stack ->
-                            stack.pairs().stream().filter(missing::contains).count()))
-                    .orElseThrow();
+            Comparator<Stack> byNewPairs = Comparator.comparingLong(
+                    stack -> stack.pairs().stream().filter(missing::contains).count());
+            Stack best = Collections.max(candidates, byNewPairs.thenComparing(stack -> -stack.sharedValues(chosen)));
             chosen.add(best);
             best.pairs().forEach(missing::remove);
         }
@@ -49,8 +49,19 @@ record Stack(Work work, Access access, Pool pool, Threads threads, Product produ
         return all;
     }
 
+    private List<Object> values() {
+        return List.of(work, access, pool, threads, product);
+    }
+
+    private long sharedValues(List<Stack> others) {
+        return others.stream()
+                .flatMap(other -> other.values().stream())
+                .filter(values()::contains)
+                .count();
+    }
+
     private List<List<Object>> pairs() {
-        List<Object> values = List.of(work, access, pool, threads, product);
+        List<Object> values = values();
         List<List<Object>> pairs = new ArrayList<>();
         for (int first = 0; first < values.size(); first++) {
             for (int second = first + 1; second < values.size(); second++) {
