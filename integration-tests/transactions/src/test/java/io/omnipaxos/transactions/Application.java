@@ -27,6 +27,7 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
@@ -53,6 +54,11 @@ final class Application implements AutoCloseable {
     private final ConfigurableApplicationContext context;
     private final SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor();
     private volatile MethodInterceptor aroundJob;
+
+    static {
+        // Applications that start in parallel would reset Logback at the same time.
+        System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
+    }
 
     @EnableAutoConfiguration
     @EnableScheduling
