@@ -180,6 +180,26 @@ class PostgresTransactionTests {
         assertThat(last.begun).isOne().isEqualTo(last.ended);
     }
 
+    @Test
+    void aJobEndsTheTransactionOfAFormerHolderBehindDruidsWall() throws SQLException {
+        Stack stack = new Stack(
+                Work.FENCED_JOB,
+                Access.JDBC_TEMPLATE,
+                Pool.DRUID_WITH_WALL,
+                Threads.PLATFORM,
+                Database.Product.POSTGRESQL);
+        application = new Application(stack, DATABASE);
+        assertThat(application.runJob(() -> {})).isTrue();
+        DATABASE.server().execute("update " + application.fencingTable + " set token = token - 1, incarnation = 65536");
+        try (Connection former = DATABASE.server().connect()) {
+            former.setClientInfo("ApplicationName", "app omnipaxos:000000000001");
+
+            assertThat(application.runJob(() -> {})).isTrue();
+
+            await().until(() -> !former.isValid(10));
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"JPA", "DELAYED_JPA", "DELAYED_JPA_WITH_ROUTING"})
     @EnabledForJreRange(min = JRE.JAVA_21)
