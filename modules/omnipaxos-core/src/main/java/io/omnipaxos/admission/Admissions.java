@@ -15,6 +15,7 @@ import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
@@ -145,6 +146,9 @@ public final class Admissions {
         work.admittedNanos = clock.nanos();
         work.fencingToken = present.fencingToken();
         work.ballot = present.ballot();
+        if (work.hasMissedInterrupt()) {
+            work.cancelled.complete(null);
+        }
         // A drain of another ballot may have waited for this work while its ballot was unknown.
         completeDrained();
         return work;
@@ -218,14 +222,20 @@ public final class Admissions {
         return drain.done();
     }
 
-    /** Interrupts the work of this ballot and of earlier ones, and returns its descriptions. */
+    /**
+     * Interrupts the work of this ballot and of earlier ones, and returns its descriptions. Work that has neither a thread nor a cancellation
+     * is interrupted when a thread binds it, unless its lease has resumed by then.
+     */
     public List<String> interruptRunning(Ballot last) {
         List<Running> late = running.stream().filter(work -> work.isOf(last)).toList();
         // First, so that work which fails because of the interrupt already knows that it was cancelled.
         cancelRunning(last);
         Set<Interrupter> interrupters = new HashSet<>();
-        List<String> names =
-                late.stream().map(work -> work.markInterrupted(interrupters)).toList();
+        List<String> names = late.stream()
+                .flatMap(work -> work.markInterrupted(last, interrupters).stream())
+                .toList();
+        // Again, for work whose admission has completed between its cancellation and its mark.
+        cancelRunning(last);
         Interrupter.interruptAll(interrupters);
         return names;
     }
@@ -300,6 +310,11 @@ public final class Admissions {
         private volatile long longAfterNanos = LONG_WORK.toNanos();
         private volatile long excludedNanos;
         private volatile boolean threadInterrupted;
+        private volatile boolean hasCancellation;
+
+        /** The last ballot of an interrupt that found this work without a thread. */
+        private volatile Ballot missedInterrupt = Ballot.NONE;
+
         private volatile Supplier<Scope> furtherBinding = () -> () -> {};
         private volatile Executor cancellations = Runnable::run;
 
@@ -420,6 +435,10 @@ public final class Admissions {
             return !ballot.isAbove(last);
         }
 
+        boolean hasMissedInterrupt() {
+            return !missedInterrupt.isNone() && isOf(missedInterrupt);
+        }
+
         /** A thread that has only inherited the admission keeps its token after the close. */
         boolean isClosedHere() {
             return over && isBoundHere();
@@ -431,6 +450,7 @@ public final class Admissions {
 
         @Override
         public void onInterrupt(Runnable cancellation) {
+            hasCancellation = true;
             CompletableFuture<Void> unused = cancelled.thenRunAsync(cancellation, cancellations);
         }
 
@@ -453,6 +473,10 @@ public final class Admissions {
             }
             occupy(Thread.currentThread(), used);
             Scope further = furtherBinding.get();
+            if (hasMissedInterrupt() && !hasCancellation && !hasResumed()) {
+                markThreadInterrupted();
+                used.interrupt();
+            }
             return () -> {
                 further.close();
                 occupy(null, null);
@@ -487,17 +511,32 @@ public final class Admissions {
             return isBoundHere() && !over && token == fencingToken ? interrupter : null;
         }
 
-        /** Adds the interrupter of its thread, if it has one, and describes the work. */
-        private synchronized String markInterrupted(Set<Interrupter> interrupters) {
+        private boolean hasResumed() {
+            Lease usable = usableLease();
+            return usable != null && usable.fencingToken() == fencingToken;
+        }
+
+        /** Adds the interrupter of its thread and describes the work, unless it is still being admitted or belongs to a later ballot. */
+        private synchronized Optional<String> markInterrupted(Ballot last, Set<Interrupter> interrupters) {
+            if (interrupter == null && last.isAbove(missedInterrupt)) {
+                missedInterrupt = last;
+            }
+            if (ballot.isNone() || !isOf(last)) {
+                return Optional.empty();
+            }
             if (interrupter != null) {
                 interrupters.add(interrupter);
-                threadInterrupted = true;
-                Running outer = outermost;
-                if (outer != null) {
-                    outer.threadInterrupted = true;
-                }
+                markThreadInterrupted();
             }
-            return name() + ", admitted with token " + fencingToken;
+            return Optional.of(name() + ", admitted with token " + fencingToken);
+        }
+
+        private void markThreadInterrupted() {
+            threadInterrupted = true;
+            Running outer = outermost;
+            if (outer != null) {
+                outer.threadInterrupted = true;
+            }
         }
 
         private synchronized String name() {

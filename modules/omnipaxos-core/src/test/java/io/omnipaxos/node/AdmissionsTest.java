@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("try")
 class AdmissionsTest {
@@ -202,6 +204,90 @@ class AdmissionsTest {
     }
 
     @Test
+    void theInterruptOfAnEarlierLeadershipSparesLaterWorkThatIsBeingAdmitted() {
+        lead(LATER, 8);
+        List<String> late = new ArrayList<>();
+        meanwhile = () -> late.addAll(admissions.interruptRunning(BALLOT));
+
+        try (Admission work = admissions.admit()) {
+            work.onInterrupt(() -> late.add("cancelled"));
+        }
+
+        assertThat(late).isEmpty();
+    }
+
+    @Test
+    void theInterruptOfAnEarlierLeadershipSparesLaterWorkThatBeginsBeforeItIsSent() {
+        lead(BALLOT, 7);
+        Admission stuck = admissions.admit();
+        lead(LATER, 8);
+        CompletableFuture<Void> cancelling = new CompletableFuture<>();
+        CompletableFuture<Void> bound = new CompletableFuture<>();
+        CompletableFuture<List<String>> late = new CompletableFuture<>();
+        stuck.onInterrupt(() -> {
+            cancelling.complete(null);
+            bound.join();
+        });
+        meanwhile = () -> {
+            new Thread(() -> late.complete(admissions.interruptRunning(BALLOT))).start();
+            cancelling.join();
+        };
+
+        work(admissions, () -> {
+            bound.complete(null);
+            assertThat(late.join()).singleElement().asString().endsWith("token 7");
+            assertThat(Thread.interrupted()).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void workThatBeginsAfterTheLossIsInterrupted(boolean lostWhileAdmitted) {
+        lead(BALLOT, 7);
+        if (lostWhileAdmitted) {
+            meanwhile = this::loseLease;
+        }
+        Admission work = admissions.admit();
+        if (!lostWhileAdmitted) {
+            loseLease();
+        }
+
+        try (Admission.Scope scope = work.bind()) {
+            assertThat(Thread.currentThread().isInterrupted()).isTrue();
+        }
+
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void workWithoutAThreadIsCancelledIfTheLeaseIsLostWhileItIsAdmitted() {
+        lead(BALLOT, 7);
+        meanwhile = this::loseLease;
+        AtomicBoolean cancelled = new AtomicBoolean();
+        Admission work = admissions.admit();
+
+        work.onInterrupt(() -> cancelled.set(true));
+
+        assertThat(cancelled).isTrue();
+        try (Admission.Scope scope = work.bind()) {
+            assertThat(Thread.interrupted()).isFalse();
+        }
+    }
+
+    @Test
+    void workThatBeginsAfterItsLeaseHasResumedIsNotInterrupted() {
+        lead(BALLOT, 7);
+        Admission waiting = admissions.admit();
+        loseLease();
+
+        lead(BALLOT, 7);
+
+        try (Admission.Scope scope = waiting.bind()) {
+            assertThat(Thread.interrupted()).isFalse();
+        }
+    }
+
+    @Test
     void anInterruptThatBlocksDoesNotStallTheNode() {
         lead(BALLOT, 7);
         StalledChannel file = new StalledChannel();
@@ -335,6 +421,11 @@ class AdmissionsTest {
     private void lead(Ballot ballot, long token) {
         admissions.publish(
                 new Lease(ballot, token, host.now(), Duration.ofHours(1).toNanos()));
+    }
+
+    private void loseLease() {
+        admissions.publish(null);
+        admissions.interruptRunning(BALLOT);
     }
 
     private CompletableFuture<Void> drain(Ballot ballot) {

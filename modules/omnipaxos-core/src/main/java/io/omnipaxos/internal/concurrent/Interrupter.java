@@ -29,7 +29,11 @@ public final class Interrupter {
 
     /** Returns once the target's interrupt status is set, or after 100 ms. Does not wait for its channel to close. */
     public void interrupt() {
-        interruptAll(List.of(this));
+        if (target.equals(Thread.currentThread())) {
+            deliver();
+        } else {
+            interruptAll(List.of(this));
+        }
     }
 
     /** As {@link #interrupt()}, but does not wait. Has no effect while its previous interrupt is still blocked. */
