@@ -19,8 +19,11 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -93,6 +96,23 @@ class TestLeaderTaskTests {
         assertThat(script.calls)
                 .containsSubsequence("unit finished", "revoked")
                 .containsSubsequence("unit finished", "interrupted");
+    }
+
+    @Test
+    @Tag("long")
+    @ExtendWith(OutputCaptureExtension.class)
+    void aUnitThatDelaysAHandoverCausesAWarningThatAdvisesAName(CapturedOutput output) {
+        script.unit = new CompletableFuture<>();
+        leadership.elect();
+        await().until(() -> script.calls.contains("unit began"));
+
+        CompletableFuture<Boolean> resigned = leadership.resign();
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(output).contains("relay.run has delayed a handover", "@WhileLeader(name"));
+        script.unit.complete(null);
+        resigned.join();
     }
 
     @Test

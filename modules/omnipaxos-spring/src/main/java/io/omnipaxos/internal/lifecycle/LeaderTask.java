@@ -38,6 +38,8 @@ public final class LeaderTask extends Supervisor {
     /** How long a task has for its cleanup once no handover waits for it. */
     private static final Duration CLEANUP = Duration.ofSeconds(3);
 
+    private static final int SLOW_UNIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
+
     private final String id;
     private final String name;
     private final BiConsumer<Duration, Runnable> timer;
@@ -70,6 +72,7 @@ public final class LeaderTask extends Supervisor {
         private volatile WorkOwner owner = WorkOwner.NONE;
         private volatile Runnable closeAdmission = () -> {};
         private boolean stopped;
+        private int unitTicks;
         private int lateTicks;
 
         Attempt(Invocation of) {
@@ -224,8 +227,8 @@ public final class LeaderTask extends Supervisor {
             warnedOfInterruptedStep = true;
             LOGGER.warn(
                     "A handover interrupted leader task {} in the step after a unit of work. If that step completes the unit, as an"
-                            + " acknowledgement does, the successor repeats the work. Check Thread.currentThread().isInterrupted() before each"
-                            + " message, or put the unit and that step into one @LeaderOnly method. If the step is a cleanup, begin it"
+                            + " acknowledgement does, the successor repeats the work. Check Thread.currentThread().isInterrupted() before the task"
+                            + " takes a message, or put the unit and that step into one @LeaderOnly method. If the step is a cleanup, begin it"
                             + " with Thread.interrupted()",
                     id);
         }
@@ -289,9 +292,16 @@ public final class LeaderTask extends Supervisor {
         if (awaited) {
             if (cutShort) {
                 LOGGER.warn(
-                        "A handover interrupts leader task {} within a unit of work, which the successor may repeat. A transaction has three"
-                                + " seconds, and a @LeaderOnly call nearly omnipaxos.handover.drain-timeout. Put a long or parallel transaction"
-                                + " into a @LeaderOnly method, and keep the loop and the wait for new work outside both",
+                        "A handover interrupts leader task {} within a unit of work, which the successor may repeat. A unit has nearly"
+                                + " omnipaxos.handover.drain-timeout, or three seconds if it may contain the task's loop. Put each round into a"
+                                + " @LeaderOnly method, give its wait for new work a timeout, and check Thread.currentThread().isInterrupted()"
+                                + " before each call",
+                        id);
+            } else if (name.isEmpty() && !stopped.units.hasUnitEnded() && ++stopped.unitTicks == SLOW_UNIT_TICKS) {
+                LOGGER.warn(
+                        "A unit of work of leader task {} has delayed a handover for three seconds, and no other work of the cluster's"
+                                + " leader starts meanwhile. Give the task its own leadership with @WhileLeader(name = ...), and give its"
+                                + " @LeaderOnly methods the same name. If the unit waits for new work, give that wait a timeout",
                         id);
             }
             return;

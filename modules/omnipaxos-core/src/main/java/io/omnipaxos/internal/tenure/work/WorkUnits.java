@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkUnits {
 
-    /** The time for an open transaction. */
+    /** The time for a call of the log, and for a unit that may contain the task's whole loop. */
     private static final int LIMIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
     /** The time from the end of a unit to the stop point. */
     private static final int GRACE_TICKS = StoppableCall.TICKS_PER_SECOND / 2;
 
-    /** A call of this age has only the time of a transaction, because it may contain the task's whole loop. */
+    /** A unit of this age may contain the task's whole loop. */
     private static final long ENDLESS_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** For how long an interrupted task can still call the log. A loop may depend on the failure of such a call to end. */
@@ -55,6 +55,7 @@ public final class WorkUnits {
     private boolean hasStopPoint;
     private boolean interruptedAfterUnit;
     private boolean heldTransaction;
+    private boolean endedUnitSinceStop;
 
     /** When the last transaction or leader-only call ended, or null before the first. */
     private @Nullable Long endedNanos;
@@ -268,8 +269,9 @@ public final class WorkUnits {
         if (!open.removeIf(unit -> unit.key() == key) || !open.isEmpty() || state != State.DEFERRED) {
             return null;
         }
-        // A later unit gets no grace period, or an inner loop would extend it without end.
-        if (oldest && openedTick <= GRACE_TICKS) {
+        // Further units get no grace period if they begin late, or an inner loop would extend it without end.
+        if (oldest && (!endedUnitSinceStop || openedTick <= GRACE_TICKS)) {
+            endedUnitSinceStop = true;
             extendGrace();
         }
         if (isInGrace()) {
@@ -355,9 +357,9 @@ public final class WorkUnits {
         return interrupts && !open.isEmpty();
     }
 
-    /** A call that contains the task's whole loop would delay each handover by the drain timeout. */
+    /** A unit that contains the task's whole loop would delay each handover by the drain timeout. */
     private boolean hasDrainTimeout(Unit unit) {
-        return unit.kind() == Kind.CALL
+        return unit.kind() != Kind.LOG_CALL
                 && (hasStopPoint || endedNanos != null)
                 && nanoTime.getAsLong() - unit.beganNanos() < ENDLESS_NANOS;
     }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test's own thread is the task. */
@@ -144,9 +145,9 @@ class WorkUnitsTest {
     }
 
     @Test
-    void aTransactionHasThreeSecondsEvenIfItIsBusy() {
+    void aCallOfTheLogHasThreeSeconds() {
         complete("first");
-        begin("second");
+        WorkUnits.begin("put", Kind.LOG_CALL, () -> false);
         units.interruptBetweenUnits();
 
         tick(LIMIT_TICKS);
@@ -157,14 +158,14 @@ class WorkUnitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCallInALoopHasTheDrainTimeoutUntilItIsThirtySecondsOld(boolean checks) {
+    @CsvSource({"CALL, false", "CALL, true", "TRANSACTION, false", "TRANSACTION, true", "REACTIVE_TRANSACTION, false"})
+    void aUnitInALoopHasTheDrainTimeoutUntilItIsThirtySecondsOld(Kind kind, boolean checks) {
         if (checks) {
             units.check();
         } else {
             complete("first");
         }
-        WorkUnits.begin("call", Kind.CALL, () -> false);
+        WorkUnits.begin("unit", kind, () -> false);
         units.interruptBetweenUnits();
 
         tick(10 * LIMIT_TICKS);
@@ -193,6 +194,20 @@ class WorkUnitsTest {
         tick(1);
         awaitInterrupt();
         assertThat(units.wasInterruptedAfterUnit()).isTrue();
+    }
+
+    @Test
+    void aMessageThatArrivesAsTheGracePeriodEndsIsAcknowledged() {
+        units.check();
+        complete("previous");
+        units.interruptBetweenUnits();
+        tick(GRACE_TICKS + 1);
+
+        complete("message");
+        assertThat(Thread.interrupted()).isFalse();
+
+        units.check();
+        assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test
