@@ -135,14 +135,13 @@ class UnitsOfWorkProgram extends Program {
     }
 
     @Test
-    @FailsOn("0.7.0")
-    void aTransactionThatPollsIsInterrupted() {
-        handOverAt("polling", () -> {
+    void aLongTransactionCompletes() {
+        handOverAt("batch", () -> {
             units.inTransaction(() -> {});
-            units.inTransaction(() -> workFor(10, "polling"));
+            units.inTransaction(() -> workFor(4, "batch"));
         });
 
-        assertThat(entries("polling")).isEmpty();
+        assertThat(entries("batch")).containsExactly("completed");
     }
 
     @Test
@@ -194,6 +193,23 @@ class UnitsOfWorkProgram extends Program {
                         .flux());
 
         assertThat(entries("nested")).containsExactly("first", "second", "third");
+    }
+
+    @Test
+    void aTransactionWaitsForUnitsOnOtherThreads() {
+        Flux<?> parts = Flux.range(0, 5)
+                .concatMap(row -> onWorker(() -> book("parts", row))
+                        .then(onWorker(() -> units.onLeader(() -> book("parts", "call")))));
+
+        relay(
+                "parts",
+                onWorker(() -> units.inTransaction(() -> {
+                            parts.blockLast();
+                            journal.add("parts", "completed");
+                        }))
+                        .flux());
+
+        assertThat(entries("parts")).hasSize(11).endsWith("completed");
     }
 
     private static BlockingQueue<Integer> messages() {

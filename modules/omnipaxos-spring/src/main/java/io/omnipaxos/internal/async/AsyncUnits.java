@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the {@link WorkUnits} of a suspending or reactive task to the threads on which it runs. During a handover, a worker that begins
  * another unit waits for the task's cancellation. An exception would cancel the other workers in the middle of their units.
+ * The parts of an open transaction do not wait, because that transaction may be waiting for them.
  */
 public final class AsyncUnits {
 
@@ -24,6 +25,9 @@ public final class AsyncUnits {
 
     private final boolean inCall;
 
+    /** The end of the blocking transaction in which this context began, or null. */
+    private final @Nullable Runnable origin;
+
     /** Ends a worker whose task was cancelled while it waited. */
     static final class TaskCancelledException extends CancellationException {
 
@@ -34,11 +38,17 @@ public final class AsyncUnits {
         }
     }
 
-    private AsyncUnits(WorkUnits units, CompletableFuture<?> cancelled, boolean coroutine, boolean inCall) {
+    private AsyncUnits(
+            WorkUnits units,
+            CompletableFuture<?> cancelled,
+            boolean coroutine,
+            boolean inCall,
+            @Nullable Runnable origin) {
         this.units = units;
         this.cancelled = cancelled;
         this.coroutine = coroutine;
         this.inCall = inCall;
+        this.origin = origin;
     }
 
     /** See {@link WorkUnits#delegate}. */
@@ -48,7 +58,7 @@ public final class AsyncUnits {
             return () -> {};
         }
         units.delegate(cancellation);
-        return CURRENT.bind(new AsyncUnits(units, cancelled, coroutine, false));
+        return CURRENT.bind(new AsyncUnits(units, cancelled, coroutine, false, null));
     }
 
     /** Returns the units of the task for which the calling thread works, whether or not that is a blocking one. */
@@ -64,7 +74,21 @@ public final class AsyncUnits {
 
     /** Makes the units that begin in the scope, or on a thread that inherits it, parts of a leader-only call. */
     public Admission.Scope enterCall() {
-        return CURRENT.bind(new AsyncUnits(units, cancelled, coroutine, true));
+        return CURRENT.bind(new AsyncUnits(units, cancelled, coroutine, true, origin));
+    }
+
+    /**
+     * Makes the units of threads that inherit the calling thread's context parts of its blocking transaction, while that is open.
+     *
+     * @param end the result of {@link #begin}
+     * @return replaces that end, and must run on the calling thread
+     */
+    public Runnable enterTransaction(Runnable end) {
+        Admission.Scope scope = CURRENT.bind(new AsyncUnits(units, cancelled, coroutine, inCall, end));
+        return () -> {
+            scope.close();
+            end.run();
+        };
     }
 
     /** Begins a blocking unit and returns its end, which any thread may run. */
@@ -78,7 +102,7 @@ public final class AsyncUnits {
             // The call protects it. As a unit, it would make the calls of all other workers count as nested.
             return () -> {};
         }
-        Runnable end = units.beginDelegated(kind, inCall || inTransaction, !EventLoops.isCurrent());
+        Runnable end = units.beginDelegated(kind, inCall || inTransaction, !EventLoops.isCurrent(), origin);
         if (end != null) {
             return end;
         }
@@ -91,7 +115,7 @@ public final class AsyncUnits {
 
     /** Begins a reactive or suspending call without blocking. Returns null if that must wait for {@link #cancelled}. */
     public @Nullable Runnable tryBeginCall() {
-        return units.beginDelegated(Kind.CALL, inCall || units.mayBeInTransaction(), true);
+        return units.beginDelegated(Kind.CALL, inCall || units.mayBeInTransaction(), true, origin);
     }
 
     /** Completes once the task has been cancelled or has ended. */

@@ -65,8 +65,12 @@ public final class TaskTransactions implements TransactionExecutionListener, Own
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
+        AsyncUnits task = AsyncUnits.current();
         if (beginFailure != null) {
             end(transaction);
+        } else if (task != null && transaction instanceof TransactionStatus) {
+            // Not before the begin, because Spring reports no end if another listener throws there.
+            delegated.computeIfPresent(transaction, (same, end) -> task.enterTransaction(end));
         }
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkUnits {
 
-    /** The time for a call of the log, and for a unit that may contain the task's whole loop. */
+    /** The time for a call of the log, for a unit that may contain the task's whole loop, and for the last part of a transaction. */
     private static final int LIMIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
     /** The time from the end of a unit to the stop point. */
@@ -56,6 +56,9 @@ public final class WorkUnits {
     private boolean interruptedAfterUnit;
     private boolean heldTransaction;
     private boolean endedUnitSinceStop;
+
+    /** Whether the open units are about to be cut short, so that a further part of one might not finish. */
+    private boolean nearlyLate;
 
     /** When the last transaction or leader-only call ended, or null before the first. */
     private @Nullable Long endedNanos;
@@ -140,27 +143,38 @@ public final class WorkUnits {
      *
      * @param nested whether it is part of an open unit
      * @param canWait whether the caller can wait for the task's cancellation
+     * @param origin the end of the transaction from which the caller's context comes, if any. That transaction may wait for the caller
      * @return null if the caller must wait for that, so that the open units of other workers can end
      */
-    public @Nullable Runnable beginDelegated(Kind kind, boolean nested, boolean canWait) {
-        Object key = new Object();
+    public @Nullable Runnable beginDelegated(Kind kind, boolean nested, boolean canWait, @Nullable Runnable origin) {
+        Runnable end = new Runnable() {
+            @Override
+            public void run() {
+                close(this);
+            }
+        };
         Runnable due;
         synchronized (this) {
             if (!nested) {
                 hasStopPoint = canWait && (hasStopPoint || !open.isEmpty());
-                if (canWait && state == State.DEFERRED) {
+                if (canWait && state == State.DEFERRED && !admitsPartOf(origin)) {
                     heldTransaction |= kind != Kind.CALL;
                     return null;
                 }
             }
-            add(key, kind, () -> false);
+            add(end, kind, () -> false);
             due = state == State.RUNNING || state == State.DEFERRED ? null : cancellation;
         }
         if (due != null) {
             // The interrupt may still be on its way, and would cancel this unit halfway.
             due.run();
         }
-        return () -> close(key);
+        return end;
+    }
+
+    /** A transaction that contains the loop of parallel workers does not end, so its parts must stop before it is cut short. */
+    private boolean admitsPartOf(@Nullable Runnable origin) {
+        return !nearlyLate && open.stream().anyMatch(unit -> unit.key().equals(origin) && hasDrainTimeout(unit));
     }
 
     /**
@@ -342,7 +356,10 @@ public final class WorkUnits {
      */
     public synchronized boolean tick(Duration drainTimeout) {
         long reserve = Math.min(CLEANUP_RESERVE.toMillis(), drainTimeout.toMillis() / 2);
-        boolean late = ++ticks * StoppableCall.TICK.toMillis() > drainTimeout.toMillis() - reserve;
+        long limit = drainTimeout.toMillis() - reserve;
+        long remaining = limit - ++ticks * StoppableCall.TICK.toMillis();
+        boolean late = remaining < 0;
+        nearlyLate = remaining < Math.min(LIMIT_TICKS * StoppableCall.TICK.toMillis(), limit / 2);
         boolean overdue = !open.isEmpty()
                 && ticks - openedTick > LIMIT_TICKS
                 && open.stream().noneMatch(this::hasDrainTimeout);

@@ -73,11 +73,11 @@ class WorkUnitsTest {
     void aDelegatedUnitThatBeginsAfterTheStopCancelsItsTaskFirst() {
         AtomicInteger cancellations = new AtomicInteger();
         units.delegate(cancellations::incrementAndGet);
-        units.beginDelegated(Kind.TRANSACTION, false, true).run();
+        units.beginDelegated(Kind.TRANSACTION, false, true, null).run();
         assertThat(cancellations).hasValue(0);
 
         units.interruptBetweenUnits();
-        units.beginDelegated(Kind.TRANSACTION, false, true);
+        units.beginDelegated(Kind.TRANSACTION, false, true, null);
 
         assertThat(cancellations).hasValue(1);
     }
@@ -265,17 +265,59 @@ class WorkUnitsTest {
     @Test
     void parallelWorkersFinishTheirUnitsAndBeginNoOther() {
         units.delegate(() -> {});
-        Runnable first = units.beginDelegated(Kind.TRANSACTION, false, true);
-        Runnable second = units.beginDelegated(Kind.TRANSACTION, false, true);
+        Runnable first = units.beginDelegated(Kind.TRANSACTION, false, true, null);
+        Runnable second = units.beginDelegated(Kind.TRANSACTION, false, true, null);
         units.interruptBetweenUnits();
 
         first.run();
-        assertThat(units.beginDelegated(Kind.TRANSACTION, false, true)).isNull();
-        units.beginDelegated(Kind.TRANSACTION, true, true).run();
+        assertThat(units.beginDelegated(Kind.TRANSACTION, false, true, null)).isNull();
+        units.beginDelegated(Kind.TRANSACTION, true, true, null).run();
         second.run();
         tick(GRACE_TICKS);
         assertThat(units.unitEnded()).isNotDone();
 
+        tick(1);
+        awaitInterrupt();
+    }
+
+    @Test
+    void aPartOfATransactionBeginsOnlyWhileThatTransactionIsOpen() {
+        Runnable transaction = stopInDelegatedTransaction();
+
+        assertThat(beginPartOf(null)).as("another worker").isNull();
+        beginPartOf(transaction).run();
+        transaction.run();
+
+        assertThat(beginPartOf(transaction)).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 50", "4, 10"})
+    void thePartsOfATransactionStopInTimeToFinishBeforeItIsCutShort(int drainSeconds, int lastTick) {
+        Runnable transaction = stopInDelegatedTransaction();
+        Duration drain = Duration.ofSeconds(drainSeconds);
+        beginPartOf(transaction).run();
+
+        IntStream.range(0, lastTick).forEach(tick -> units.tick(drain));
+        assertThat(beginPartOf(transaction)).isNotNull();
+        units.tick(drain);
+
+        assertThat(beginPartOf(transaction)).isNull();
+        assertThat(units.unitEnded()).isNotDone();
+    }
+
+    @Test
+    void theWorkersWithinAnOldTransactionFinishTheirUnitsAndBeginNoOther() {
+        Runnable transaction = stopInDelegatedTransaction();
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(29));
+        Runnable part = beginPartOf(transaction);
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+
+        tick(2 * LIMIT_TICKS);
+        assertThat(beginPartOf(transaction)).isNull();
+        assertThat(units.unitEnded()).isNotDone();
+
+        part.run();
         tick(1);
         awaitInterrupt();
     }
@@ -289,6 +331,17 @@ class WorkUnitsTest {
         WorkUnits.end("transaction");
 
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    private Runnable stopInDelegatedTransaction() {
+        units.delegate(() -> {});
+        Runnable transaction = units.beginDelegated(Kind.TRANSACTION, false, true, null);
+        units.interruptBetweenUnits();
+        return transaction;
+    }
+
+    private Runnable beginPartOf(Runnable transaction) {
+        return units.beginDelegated(Kind.TRANSACTION, false, true, transaction);
     }
 
     private static void begin(String unit) {
