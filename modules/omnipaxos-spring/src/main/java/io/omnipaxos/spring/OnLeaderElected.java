@@ -11,7 +11,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * Calls the method when this node becomes the leader. A bean that is created while the node leads is called as soon as
  * it exists. The bean's tasks, jobs and leader-only calls wait until the method has returned or thrown; jobs and calls only until
  * a callback is overdue, and a caller with an open transaction or on a pool thread only until the callbacks have run for one
- * second. The method itself may make such calls. At startup, callbacks begin after the context's
+ * second, unless the method declares {@link #usedByWork}. The method itself may make such calls. At startup, callbacks begin after the context's
  * refresh and its listeners have finished.
  *
  * <p>The method may take a {@link io.omnipaxos.leadership.Leadership} and a {@link io.omnipaxos.leadership.Tenure}, in
@@ -45,4 +45,15 @@ public @interface OnLeaderElected {
      * at a time; those for different names may run concurrently.
      */
     String name() default "";
+
+    /**
+     * Whether the method loads or opens something that leader-only work uses. All jobs, calls and tasks of the leadership then wait for the
+     * elected methods of this bean, even in a transaction or on a pool thread. Jobs and calls wait only until a callback is overdue.
+     * Declare {@link OnLeaderRevoked#usedByWork()} on the method that closes it.
+     *
+     * <p>A waiting caller keeps its connection and its row locks, so the method must not need a row that such a caller has locked.
+     *
+     * @since 0.9.0
+     */
+    boolean usedByWork() default false;
 }

@@ -92,7 +92,8 @@ class PreparationTests {
         assertThat(overdueCallbacks()).isEmpty();
         assertThat(output)
                 .containsOnlyOnce(
-                        "Invoices.issueNamed() runs before the end of @OnLeaderElected Invoices.reloadNamed()");
+                        "Invoices.issueNamed() runs before the end of @OnLeaderElected Invoices.reloadNamed()")
+                .contains("declare @OnLeaderElected(usedByWork = true)");
         loaded.complete(null);
         elected.join();
     }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
 import io.omnipaxos.spring.WhileLeader;
 import java.time.Duration;
@@ -85,6 +86,20 @@ class UsedByWorkTests {
     }
 
     @Test
+    void aCallFromAPoolWaitsForTheElectedCallbackOfAnotherBean(@Autowired Prices prices) {
+        prices.loadAfter(proceed);
+        CompletableFuture<Void> elected = inBackground(() -> leadership.elect("pricing"));
+        await().until(() -> !EVENTS.isEmpty());
+        CompletableFuture<Void> call = inBackground(export::quote);
+
+        await().during(Duration.ofMillis(1200)).until(() -> !EVENTS.contains("quoted"));
+        proceed.complete(null);
+        CompletableFuture.allOf(elected, call).join();
+
+        assertThat(EVENTS).containsExactly("loading", "loaded", "quoted");
+    }
+
+    @Test
     void aHandoverClosesThemAfterTheWorkAndCallsOtherCallbacksAtOnce() {
         beginWork();
         CompletableFuture<Boolean> resigned = leadership.resign();
@@ -145,6 +160,22 @@ class UsedByWorkTests {
         }
     }
 
+    static class Prices {
+
+        private volatile CompletableFuture<Void> reachable = CompletableFuture.completedFuture(null);
+
+        void loadAfter(CompletableFuture<Void> condition) {
+            reachable = condition;
+        }
+
+        @OnLeaderElected(name = "pricing", usedByWork = true)
+        void load() {
+            EVENTS.add("loading");
+            reachable.join();
+            EVENTS.add("loaded");
+        }
+    }
+
     @LeaderLifecycle(usedByWork = true)
     static class Client implements SmartLifecycle {
 
@@ -190,6 +221,11 @@ class UsedByWorkTests {
             EVENTS.add("finished");
         }
 
+        @LeaderOnly(name = "pricing")
+        void quote() {
+            EVENTS.add("quoted");
+        }
+
         @OnLeaderRevoked
         void stop() {
             EVENTS.add("told to stop");
@@ -197,6 +233,6 @@ class UsedByWorkTests {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @Import({Journal.class, Client.class, Export.class})
+    @Import({Journal.class, Prices.class, Client.class, Export.class})
     static class Application {}
 }

@@ -206,8 +206,8 @@ public final class PreparationWait {
         if (awaited != null && awaited.isFirstWarning(call.method() + what)) {
             LOGGER.warn(
                     "{} {} {}. If the call does not need that callback, move the callback into another bean. If it does, make the"
-                            + " callback faster, or make the call outside a transaction and a pool. To let every caller wait, give the"
-                            + " callback's bean an @OnLeaderRevoked(usedByWork = true) method",
+                            + " callback faster, or make the call outside a transaction and a pool. To let every caller wait, declare"
+                            + " @OnLeaderElected(usedByWork = true)",
                     call.method(),
                     what,
                     awaited.callbacks());

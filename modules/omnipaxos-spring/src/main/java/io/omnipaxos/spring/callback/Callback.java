@@ -6,7 +6,6 @@ import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.lifecycle.LibraryCallbacks;
 import io.omnipaxos.internal.reflection.ListenerMethods;
 import io.omnipaxos.internal.reflection.Proxies;
-import io.omnipaxos.spring.OnLeaderRevoked;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -46,10 +45,7 @@ record Callback(
                 && !Modifier.isFinal(modifiers)
                 && (!isPackagePrivate || isInPackageOf(method, bean));
         String name = bean instanceof LibraryCallbacks own ? own.leadershipName() : kind.nameOn(method);
-        boolean usedByWork = kind == CallbackKind.REVOKED
-                && MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
-                        .get(OnLeaderRevoked.class)
-                        .getBoolean("usedByWork");
+        boolean usedByWork = kind.isUsedByWork(method);
         return isOverridable && exposed.getDeclaringClass().isInstance(bean)
                 ? new Callback(kind, beanName, bean, accessible(exposed), order, name, usedByWork)
                 : new Callback(kind, beanName, Proxies.targetOf(bean), accessible(method), order, name, usedByWork);

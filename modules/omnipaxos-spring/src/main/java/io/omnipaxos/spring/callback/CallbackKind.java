@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
@@ -41,9 +42,15 @@ enum CallbackKind {
 
     /** Returns the unresolved {@code name} attribute of this kind's annotation on a method. */
     String nameOn(Method method) {
-        return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
-                .get(annotation)
-                .getString("name");
+        return on(method).getString("name");
+    }
+
+    boolean isUsedByWork(Method method) {
+        return (this == ELECTED || this == REVOKED) && on(method).getBoolean("usedByWork");
+    }
+
+    private MergedAnnotation<?> on(Method method) {
+        return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).get(annotation);
     }
 
     boolean accepts(Class<?> parameter) {
