@@ -138,7 +138,8 @@ class UsedByWorkTests {
         resigned.join();
 
         assertThat(output)
-                .contains("Export.run() failed in a handover", "[@OnLeaderRevoked Export.stop()]", "usedByWork = true");
+                .contains("Export.run() failed in a handover", "[@OnLeaderRevoked Export.stop()]", "usedByWork = true")
+                .contains("If the exception comes from a closed resource");
     }
 
     private void beginWork() {

@@ -51,7 +51,8 @@ public final class UndeclaredResources {
                 : "before the start of";
         if (!suspects.isEmpty() && reported.add(List.of(work, when))) {
             LOGGER.warn(
-                    "{} failed {} {}. If the work needs what one of these opens or closes, set usedByWork = true on that annotation",
+                    "{} failed {} {}. If the exception comes from a closed resource that one of these opens or closes, set usedByWork = true"
+                            + " on that annotation. Otherwise, ignore this warning",
                     work,
                     when,
                     suspects);
