@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives one thread at a time access to a member's {@link MemberRestarts}, without making a stop wait for a start. A start that outlasts
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberControl {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(Member.LOGGER_NAME);
+    private static final Logger LOGGER = Member.LOGGER;
 
     /** How long a start may take to return before the members of lower phases stop, or after its interrupt. */
     private static final Duration GRACE = Duration.ofMillis(500);

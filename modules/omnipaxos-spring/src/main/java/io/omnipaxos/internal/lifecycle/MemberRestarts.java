@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one member running during a leadership. A member that fails is restarted with a growing delay, and one that was stopped
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberRestarts {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(Member.LOGGER_NAME);
+    private static final Logger LOGGER = Member.LOGGER;
 
     private final Member member;
     private final Executor executor;

@@ -28,7 +28,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.util.StringUtils;
 
@@ -37,7 +36,8 @@ public final class Failback implements SmartLifecycle {
 
     public static final String MAP = "omnipaxos.failback";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Failback.class);
+    private static final Logger LOG =
+            RenamedLogger.of("io.omnipaxos.internal.failback.Failback", "io.omnipaxos.internal.node.Failback");
     private static final long INTERVAL_MILLIS = 100;
     private static final Duration RETRY = Duration.ofSeconds(10);
 
