@@ -292,9 +292,9 @@ public final class LeaderTask extends Supervisor {
         if (awaited) {
             if (cutShort) {
                 LOGGER.warn(
-                        "A handover interrupts leader task {} within a unit of work, which the successor may repeat. A unit has nearly"
-                                + " omnipaxos.handover.drain-timeout, or three seconds if it may contain the task's loop. Put each round into a"
-                                + " @LeaderOnly method, give its wait for new work a timeout, and check Thread.currentThread().isInterrupted()"
+                        "A handover interrupts leader task {} within a unit of work, which the successor may repeat. Put each round"
+                                + " of its loop into a @LeaderOnly method, which has nearly omnipaxos.handover.drain-timeout, and so more time than"
+                                + " a transaction. Give the wait for new work a timeout, and check Thread.currentThread().isInterrupted()"
                                 + " before each call",
                         id);
             } else if (name.isEmpty() && !stopped.units.hasUnitEnded() && ++stopped.unitTicks == SLOW_UNIT_TICKS) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkUnits {
 
-    /** The time for a call of the log, for a unit that may contain the task's whole loop, and for the last part of a transaction. */
+    /** The least time for a unit, and all the time for a call of the log or for a unit that may contain the task's whole loop. */
     private static final int LIMIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
     /** The time from the end of a unit to the stop point. */
@@ -35,6 +35,9 @@ public final class WorkUnits {
 
     /** A unit is interrupted this long before the drain timeout, so that the task can clean up under its lease. */
     private static final Duration CLEANUP_RESERVE = Duration.ofSeconds(2);
+
+    /** As {@link #CLEANUP_RESERVE}, for a transaction. One that waits for new work uses all its time, and its task may need this long to stop. */
+    private static final Duration TRANSACTION_RESERVE = Duration.ofSeconds(10);
 
     private static final ThreadLocal<@Nullable WorkUnits> CURRENT = new ThreadLocal<>();
 
@@ -57,6 +60,8 @@ public final class WorkUnits {
     private boolean heldTransaction;
     private boolean endedUnitSinceStop;
 
+    private boolean transactionsAreLate;
+
     /** Whether the open units are about to be cut short, so that a further part of one might not finish. */
     private boolean nearlyLate;
 
@@ -68,7 +73,7 @@ public final class WorkUnits {
     /** The ticks since the stop was requested. The first one follows that request immediately. */
     private int ticks;
 
-    /** The last tick at which no unit was open. */
+    /** The last tick at which no unit was open, or a part of a transaction began. */
     private int openedTick;
 
     /** Before this tick, the task is not interrupted between units. */
@@ -157,7 +162,9 @@ public final class WorkUnits {
         synchronized (this) {
             if (!nested) {
                 hasStopPoint = canWait && (hasStopPoint || !open.isEmpty());
-                if (canWait && state == State.DEFERRED && !admitsPartOf(origin)) {
+                if (admitsPartOf(origin)) {
+                    openedTick = ticks;
+                } else if (canWait && state == State.DEFERRED) {
                     heldTransaction |= kind != Kind.CALL;
                     return null;
                 }
@@ -357,9 +364,10 @@ public final class WorkUnits {
     public synchronized boolean tick(Duration drainTimeout) {
         long reserve = Math.min(CLEANUP_RESERVE.toMillis(), drainTimeout.toMillis() / 2);
         long limit = drainTimeout.toMillis() - reserve;
-        long remaining = limit - ++ticks * StoppableCall.TICK.toMillis();
-        boolean late = remaining < 0;
-        nearlyLate = remaining < Math.min(LIMIT_TICKS * StoppableCall.TICK.toMillis(), limit / 2);
+        long elapsed = ++ticks * StoppableCall.TICK.toMillis();
+        boolean late = elapsed > limit;
+        nearlyLate = limit - elapsed < Math.min(LIMIT_TICKS * StoppableCall.TICK.toMillis(), limit / 2);
+        transactionsAreLate = ticks > LIMIT_TICKS && elapsed + TRANSACTION_RESERVE.toMillis() > drainTimeout.toMillis();
         boolean overdue = !open.isEmpty()
                 && ticks - openedTick > LIMIT_TICKS
                 && open.stream().noneMatch(this::hasDrainTimeout);
@@ -376,7 +384,7 @@ public final class WorkUnits {
 
     /** A unit that contains the task's whole loop would delay each handover by the drain timeout. */
     private boolean hasDrainTimeout(Unit unit) {
-        return unit.kind() != Kind.LOG_CALL
+        return (unit.kind() == Kind.CALL || (unit.kind() != Kind.LOG_CALL && !transactionsAreLate))
                 && (hasStopPoint || endedNanos != null)
                 && nanoTime.getAsLong() - unit.beganNanos() < ENDLESS_NANOS;
     }

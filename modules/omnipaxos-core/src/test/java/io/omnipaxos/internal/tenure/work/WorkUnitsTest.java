@@ -177,6 +177,21 @@ class WorkUnitsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"TRANSACTION, 27, 170", "TRANSACTION, 10, 30", "CALL, 27, 250", "CALL, 10, 80"})
+    void aTransactionLeavesMoreTimeForTheCleanupThanACall(Kind kind, int drainSeconds, int lastTick) {
+        Duration drain = Duration.ofSeconds(drainSeconds);
+        units.check();
+        WorkUnits.begin("unit", kind, () -> false);
+        units.interruptBetweenUnits();
+
+        IntStream.range(0, lastTick).forEach(tick -> units.tick(drain));
+        assertThat(units.unitEnded()).isNotDone();
+
+        assertThat(units.tick(drain)).as("cut short").isTrue();
+        awaitInterrupt();
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aTaskThatChecksHasHalfASecondAfterItsUnit(boolean stoppedInUnit) {
         units.check();
@@ -292,8 +307,8 @@ class WorkUnitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 50", "4, 10"})
-    void thePartsOfATransactionStopInTimeToFinishBeforeItIsCutShort(int drainSeconds, int lastTick) {
+    @CsvSource({"27, 170, 200", "10, 30, 60", "4, 10, 20"})
+    void thePartsOfATransactionStopInTimeToFinishBeforeItIsCutShort(int drainSeconds, int lastTick, int cutAfter) {
         Runnable transaction = stopInDelegatedTransaction();
         Duration drain = Duration.ofSeconds(drainSeconds);
         beginPartOf(transaction).run();
@@ -303,7 +318,9 @@ class WorkUnitsTest {
         units.tick(drain);
 
         assertThat(beginPartOf(transaction)).isNull();
+        IntStream.range(lastTick + 1, cutAfter).forEach(tick -> units.tick(drain));
         assertThat(units.unitEnded()).isNotDone();
+        assertThat(units.tick(drain)).as("cut short").isTrue();
     }
 
     @Test
