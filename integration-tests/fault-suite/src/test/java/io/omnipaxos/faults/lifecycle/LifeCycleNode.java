@@ -58,7 +58,7 @@ class LifeCycleNode {
         System.out.println(PREFIX + ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()) + " " + event);
     }
 
-    /** Works for nearly the three seconds that a task's transaction has. It takes steps, so that a pause of the process does not count. */
+    /** Works for nearly three seconds. It takes steps, so that a pause of the process does not count. */
     static void work(String kind) {
         report(kind + " began");
         try {
@@ -312,7 +312,7 @@ class LifeCycleNode {
         }
     }
 
-    /** The guide's relay, with another system as its target. */
+    /** An outbox relay with another system as its target. */
     @Component
     @Profile("relay")
     static class Relay extends Sender {
@@ -361,6 +361,78 @@ class LifeCycleNode {
                 transactions.executeWithoutResult(
                         status -> jdbc.update("insert into booked select ? from pg_sleep(0.03)", id));
                 send(id);
+            }
+        }
+    }
+
+    /** The guide's consumer, as a blocking task and with parallel workers. Each has its own queue. */
+    @Component
+    @Profile("recipe")
+    static class PaymentConsumers {
+
+        @Autowired
+        private Payments payments;
+
+        @WhileLeader
+        void blocking() {
+            while (!Thread.currentThread().isInterrupted()) {
+                payments.bookNext("blocking");
+            }
+        }
+
+        @WhileLeader
+        Flux<?> parallel() {
+            Mono<?> next =
+                    Mono.fromRunnable(() -> payments.bookNext("parallel")).subscribeOn(Schedulers.boundedElastic());
+            return Flux.range(0, 4).flatMap(worker -> next.repeat());
+        }
+    }
+
+    @Component
+    @Profile("recipe")
+    static class Payments extends Sender {
+
+        @Autowired
+        private Accounts accounts;
+
+        @LeaderOnly(fenced = true)
+        void bookNext(String queue) {
+            String id = client.post().uri(target + queue + "/take").retrieve().body(String.class);
+            if (id != null) {
+                transactions.executeWithoutResult(status -> {
+                    accounts.use();
+                    jdbc.update("insert into booked select ?, ? from pg_sleep(0.03)", queue, Integer.parseInt(id));
+                    accounts.use();
+                });
+                client.post()
+                        .uri(target + queue + "/acknowledge/" + id)
+                        .retrieve()
+                        .toBodilessEntity();
+            }
+        }
+    }
+
+    /** A resource that takes a moment to open. */
+    @Component
+    @Profile("recipe")
+    static class Accounts {
+
+        private volatile boolean open;
+
+        @OnLeaderElected(usedByWork = true)
+        void open() {
+            LockSupport.parkNanos(100_000_000);
+            open = true;
+        }
+
+        @OnLeaderRevoked(usedByWork = true)
+        void close() {
+            open = false;
+        }
+
+        void use() {
+            if (!open) {
+                throw new IllegalStateException("the accounts are closed");
             }
         }
     }
