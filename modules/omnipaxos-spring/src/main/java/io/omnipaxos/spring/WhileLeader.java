@@ -12,11 +12,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <pre>{@code
  * @WhileLeader
- * void relay() throws InterruptedException {
+ * void consume() {
  *     while (!Thread.currentThread().isInterrupted()) {
- *         Message message = outbox.awaitOldest();
- *         publish(message);
- *         outbox.remove(message);
+ *         payments.bookNext(); // a @LeaderOnly method of another bean
  *     }
  * }
  * }</pre>
@@ -41,25 +39,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <h2>Units of work</h2>
  *
- * <p>A unit is the open transaction, {@link LeaderOnly} call or {@code Leadership.run}. A batch that the task sends to another system
- * within one unit is not sent twice in a handover, if the loop checks the interrupt before the next one. A {@code finally} block can still
- * write a checkpoint to a replicated map. In a coroutine, wrap other steps that belong together in {@code withContext(NonCancellable)}.
+ * <p>A unit is the open transaction, {@link LeaderOnly} call or {@code Leadership.run}. Take, process and acknowledge a message in one
+ * {@link LeaderOnly} method, give its wait a timeout, and let the loop check its interrupt before it takes a message. A handover then
+ * neither loses nor repeats a message, also with the parallel workers of a suspending or reactive task. Such a call has nearly the drain
+ * timeout, unless it may contain the whole loop. A transaction outside a call has less. The manual's page on the life cycle has these rules.
  *
- * <p>A transaction is cut short after three seconds, and a call two seconds before the drain timeout. A call that may contain the whole
- * loop has only three seconds: one that is older than 30 seconds, and the first unit of a task that has not checked its interrupt. The
- * {@link OnLeaderRevoked} methods of the task's own bean follow the unit. Those of other beans run during it, unless they have a higher
- * order or their bean depends on it.
- *
- * <p>After the unit, a handover stops the task as follows:
- *
- * <ul>
- *   <li>A loop that checks {@code Thread.currentThread().isInterrupted()} between its units is interrupted at that check, or
- *       half a second after the unit. The check must be in the same jar as the task's method. Put the cleanup into a {@code finally} block,
- *       and call {@code Thread.interrupted()} there before it blocks.
- *   <li>The parallel workers of a suspending or reactive task wait before their next unit, and are cancelled half a second after the last
- *       open one. A transaction that begins on an event loop cannot wait, so put it into a {@link LeaderOnly} method.
- *   <li>Any other task is interrupted or cancelled as the unit ends, before it can take another message.
- * </ul>
+ * <p>Put the cleanup into a {@code finally} block, and call {@code Thread.interrupted()} there before it blocks. It can still write a
+ * checkpoint to a replicated map. In a coroutine, wrap other steps that belong together in {@code withContext(NonCancellable)}.
  *
  * <h2>Tasks that fail or do not stop</h2>
  *

@@ -53,6 +53,8 @@ class ElectionExampleTests {
 
     private static final Path README = Repository.file("README.md");
     private static final Path GUIDE = Repository.file("docs/guide/leader-election.md");
+    private static final String BROKER =
+            "\nclass TestBroker extends " + Messages.class.getName() + " implements Broker {}";
 
     private final List<Integer> ports = FreePorts.find(5);
     private final Map<Integer, ConfigurableApplicationContext> nodes = new TreeMap<>();
@@ -128,7 +130,7 @@ class ElectionExampleTests {
     @Tag("feature")
     void theBeansOfTheGuideRunInTheDatabaseModeOfTheReadme(CapturedOutput output) throws Exception {
         List<Class<?>> beans = new ArrayList<>(compile(GUIDE));
-        beans.add(Database.class);
+        beans.addAll(List.of(examples.loadClass("Payments"), examples.loadClass("TestBroker"), Database.class));
         Path properties = write(
                 "application.properties",
                 ReadmeTests.blocks(README, "properties").get(0));
@@ -137,11 +139,11 @@ class ElectionExampleTests {
 
         JdbcTemplate jdbc = nodes.get(1).getBean(JdbcTemplate.class);
         SmartLifecycle feed = nodes.get(1).getBean("priceFeed", SmartLifecycle.class);
-        await().until(() ->
-                feed.isRunning() && jdbc.queryForList("select id from outbox").isEmpty());
-        assertThat(jdbc.queryForList("select id from delivered")).hasSize(250).doesNotHaveDuplicates();
+        Messages broker = nodes.get(1).getBean(Messages.class);
+        await().until(() -> feed.isRunning() && broker.acknowledged().size() == 25);
+        assertThat(jdbc.queryForList("select id from booked", Long.class)).isEqualTo(broker.acknowledged());
         nodes.remove(1).close();
-        assertThat(output).contains("Leading with token", "No longer leading", "outboxRelay.relay has stopped");
+        assertThat(output).contains("Leading with token", "No longer leading", "paymentConsumer.consume has stopped");
     }
 
     @Test
@@ -183,7 +185,8 @@ class ElectionExampleTests {
     private List<Class<?>> compile(Path page) throws Exception {
         List<Class<?>> classes = new ArrayList<>();
         for (String code : ReadmeTests.blocks(page, "java")) {
-            classes.add(examples.loadClass(ReadmeTests.compile(code, directory)));
+            String source = code.contains("interface Broker") ? code + BROKER : code;
+            classes.add(examples.loadClass(ReadmeTests.compile(source, directory)));
         }
         return classes;
     }
@@ -228,8 +231,7 @@ class ElectionExampleTests {
         @Bean
         JdbcTemplate jdbcTemplate(DataSource dataSource) {
             JdbcTemplate jdbc = new JdbcTemplate(dataSource);
-            jdbc.execute("create table outbox (id bigint primary key) as select x from system_range(1, 250)");
-            jdbc.execute("create table delivered (id bigint)");
+            jdbc.execute("create table booked (id bigint)");
             return jdbc;
         }
 
