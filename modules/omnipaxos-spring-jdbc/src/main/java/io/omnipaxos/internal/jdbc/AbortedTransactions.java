@@ -25,7 +25,7 @@ public final class AbortedTransactions {
                 + " Catch the exception outside the transaction, or avoid it, for example with ON CONFLICT DO NOTHING";
     }
 
-    /** @param isUnconnected selects the connection holders whose transactions have executed no statement */
+    /** Fails if a transaction of the thread is aborted. Skips the connection holders that have no connection yet. */
     public static void check(String work, Predicate<Object> isUnconnected) {
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
