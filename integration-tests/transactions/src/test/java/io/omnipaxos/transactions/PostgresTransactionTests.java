@@ -8,11 +8,13 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.transactions.Stack.Threads;
+import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import org.hibernate.Hibernate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -105,6 +109,23 @@ class PostgresTransactionTests {
             assertThat(DATABASE.committed(Database.TENANT, id)).containsExactly(0);
             DATABASE.server().execute("delete from tenant.booking");
         }
+    }
+
+    @Test
+    void aSuspendedTransactionCanConnectWithinOneThatHasNot() throws SQLException {
+        start(Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI);
+        DATABASE.server().execute("insert into app.booking values (" + id + ")");
+        EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(
+                ((JpaTransactionManager) application.client.manager()).getEntityManagerFactory());
+
+        application.call(() -> guarded.fenced(() -> {
+            Access.Booking lazy = entities.getReference(Access.Booking.class, id);
+            application.control().prepare(() -> Hibernate.initialize(lazy));
+            application.control().bookSeparately();
+            insert(id + 1);
+        }));
+
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(0, 1);
     }
 
     @Test

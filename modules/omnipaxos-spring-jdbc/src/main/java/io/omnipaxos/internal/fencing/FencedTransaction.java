@@ -12,6 +12,7 @@ import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.slots.HeldSlot;
 import io.omnipaxos.internal.transaction.OwnCallback;
+import io.omnipaxos.internal.transaction.PersistenceContexts;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
@@ -40,6 +41,7 @@ final class FencedTransaction {
 
     private @Nullable ConnectionHolder holder;
     private @Nullable ConnectionHooks hooks;
+    private @Nullable Object session;
     private @Nullable OwnTransaction own;
     private @Nullable SessionTags tags;
     private RowAddresses addresses = RowAddresses.NONE;
@@ -149,7 +151,8 @@ final class FencedTransaction {
             } else if (!fences.isEmpty()) {
                 allowAbort(grants, isJoined);
                 identifySessionInTime(isJoined && !routesLate());
-            } else if (manager.revealsConnection() && !isLazy()) {
+            } else if ((!manager.defersWrites() || session != null) && !isLazy()) {
+                // Another JPA provider does not reveal whether it has its connection.
                 prepareCancellation(null);
             }
         });
@@ -160,13 +163,20 @@ final class FencedTransaction {
      * transaction on a single database may connect earlier.
      */
     private boolean waitsForHibernate() {
-        Object session = database().isLazy() || (database().isPlain() && !fences.isEmpty())
-                ? null
-                : manager.unconnectedSession();
-        if (session != null) {
-            hooks().hookInSession(session);
+        boolean mayConnect = database().isLazy() || (database().isPlain() && !fences.isEmpty());
+        Object unconnected = mayConnect ? null : unconnectedSession();
+        if (unconnected != null) {
+            hooks().hookInSession(unconnected);
         }
-        return session != null;
+        return unconnected != null;
+    }
+
+    /** Keeps the session, because a lazy association can make it connect while another transaction is the current one. */
+    private @Nullable Object unconnectedSession() {
+        if (session == null) {
+            session = manager.session();
+        }
+        return session == null || PersistenceContexts.isConnected(session) ? null : session;
     }
 
     /** Whether the application can still select the database. No statement of ours may come first. */
@@ -177,7 +187,7 @@ final class FencedTransaction {
 
     /** Whether a holder belongs to this transaction, and would take a connection from the pool if it were used. */
     boolean isUnconnected(Object other) {
-        return holder == other && (manager.unconnectedSession() != null || !FencedDatabase.hasTarget(connection()));
+        return holder == other && (unconnectedSession() != null || !FencedDatabase.hasTarget(connection()));
     }
 
     /**

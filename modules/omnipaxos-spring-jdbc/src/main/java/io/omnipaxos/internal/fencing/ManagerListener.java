@@ -103,16 +103,10 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
         return !(manager instanceof DataSourceTransactionManager);
     }
 
-    /** Whether it can be known that the current transaction has its connection. Other JPA providers than Hibernate may connect late. */
-    boolean revealsConnection() {
-        return !defersWrites() || PersistenceContexts.sessionOf(manager) != null;
-    }
-
-    /** Returns the Hibernate session of the current transaction if it has no connection yet. */
+    /** Returns the Hibernate session of the current transaction, or null if it has none. */
     @Nullable
-    Object unconnectedSession() {
-        Object session = defersWrites() ? PersistenceContexts.sessionOf(manager) : null;
-        return session == null || PersistenceContexts.isConnected(session) ? null : session;
+    Object session() {
+        return defersWrites() ? PersistenceContexts.sessionOf(manager) : null;
     }
 
     /** Whether only the library is called after the current transaction's commit. JPA providers have callbacks of their own. */
