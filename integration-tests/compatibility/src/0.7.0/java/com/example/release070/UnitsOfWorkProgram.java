@@ -135,13 +135,14 @@ class UnitsOfWorkProgram extends Program {
     }
 
     @Test
-    void aLongTransactionCompletes() {
-        handOverAt("batch", () -> {
+    @FailsOn("0.7.0")
+    void aTransactionThatPollsIsInterrupted() {
+        handOverAt("polling", () -> {
             units.inTransaction(() -> {});
-            units.inTransaction(() -> workFor(4, "batch"));
+            units.inTransaction(() -> workFor(10, "polling"));
         });
 
-        assertThat(entries("batch")).containsExactly("completed");
+        assertThat(entries("polling")).isEmpty();
     }
 
     @Test

@@ -42,7 +42,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>A unit is the open transaction, {@link LeaderOnly} call or {@code Leadership.run}. Take, process and acknowledge a message in one
  * {@link LeaderOnly} method, give its wait a timeout, and let the loop check its interrupt before it takes a message. A handover then
  * neither loses nor repeats a message, also with the parallel workers of a suspending or reactive task. Such a call has nearly the drain
- * timeout, unless it may contain the whole loop. A transaction outside a call has less. The manual's page on the life cycle has these rules.
+ * timeout, unless it may contain the whole loop. A transaction outside a call has three seconds. The manual's page on the life cycle has these rules.
  *
  * <p>Put the cleanup into a {@code finally} block, and call {@code Thread.interrupted()} there before it blocks. It can still write a
  * checkpoint to a replicated map. In a coroutine, wrap other steps that belong together in {@code withContext(NonCancellable)}.

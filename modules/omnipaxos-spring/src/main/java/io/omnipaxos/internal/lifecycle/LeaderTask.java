@@ -38,7 +38,7 @@ public final class LeaderTask extends Supervisor {
     /** How long a task has for its cleanup once no handover waits for it. */
     private static final Duration CLEANUP = Duration.ofSeconds(3);
 
-    private static final int SLOW_UNIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
+    private static final int SLOW_UNIT_TICKS = 5 * StoppableCall.TICKS_PER_SECOND;
 
     private final String id;
     private final String name;
@@ -293,13 +293,13 @@ public final class LeaderTask extends Supervisor {
             if (cutShort) {
                 LOGGER.warn(
                         "A handover interrupts leader task {} within a unit of work, which the successor may repeat. Put each round"
-                                + " of its loop into a @LeaderOnly method, which has nearly omnipaxos.handover.drain-timeout, and so more time than"
-                                + " a transaction. Give the wait for new work a timeout, and check Thread.currentThread().isInterrupted()"
+                                + " of its loop into a @LeaderOnly method, which has nearly omnipaxos.handover.drain-timeout, whereas a transaction"
+                                + " has three seconds. Give the wait for new work a timeout, and check Thread.currentThread().isInterrupted()"
                                 + " before each call",
                         id);
             } else if (name.isEmpty() && !stopped.units.hasUnitEnded() && ++stopped.unitTicks == SLOW_UNIT_TICKS) {
                 LOGGER.warn(
-                        "A unit of work of leader task {} has delayed a handover for three seconds, and no other work of the cluster's"
+                        "A unit of work of leader task {} has delayed a handover for five seconds, and no other work of the cluster's"
                                 + " leader starts meanwhile. Give the task its own leadership with @WhileLeader(name = ...), and give its"
                                 + " @LeaderOnly methods the same name. If the unit waits for new work, give that wait a timeout",
                         id);

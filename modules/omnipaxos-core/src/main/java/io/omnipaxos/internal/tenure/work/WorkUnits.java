@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkUnits {
 
-    /** The least time for a unit, and all the time for a call of the log or for a unit that may contain the task's whole loop. */
+    /** The time for an open transaction. More could use up the time that other work and the process need to stop. */
     private static final int LIMIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
     /** The time from the end of a unit to the stop point. */
@@ -35,9 +35,6 @@ public final class WorkUnits {
 
     /** A unit is interrupted this long before the drain timeout, so that the task can clean up under its lease. */
     private static final Duration CLEANUP_RESERVE = Duration.ofSeconds(2);
-
-    /** As {@link #CLEANUP_RESERVE}, for a transaction. One that waits for new work uses all its time, and its task may need this long to stop. */
-    private static final Duration TRANSACTION_RESERVE = Duration.ofSeconds(10);
 
     private static final ThreadLocal<@Nullable WorkUnits> CURRENT = new ThreadLocal<>();
 
@@ -59,8 +56,6 @@ public final class WorkUnits {
     private boolean interruptedAfterUnit;
     private boolean heldTransaction;
     private boolean endedUnitSinceStop;
-
-    private boolean transactionsAreLate;
 
     /** Whether the open units are about to be cut short, so that a further part of one might not finish. */
     private boolean nearlyLate;
@@ -181,7 +176,9 @@ public final class WorkUnits {
 
     /** A transaction that contains the loop of parallel workers does not end, so its parts must stop before it is cut short. */
     private boolean admitsPartOf(@Nullable Runnable origin) {
-        return !nearlyLate && open.stream().anyMatch(unit -> unit.key().equals(origin) && hasDrainTimeout(unit));
+        return !nearlyLate
+                && ticks <= LIMIT_TICKS
+                && open.stream().anyMatch(unit -> unit.key().equals(origin) && isOneRound(unit));
     }
 
     /**
@@ -367,7 +364,6 @@ public final class WorkUnits {
         long elapsed = ++ticks * StoppableCall.TICK.toMillis();
         boolean late = elapsed > limit;
         nearlyLate = limit - elapsed < Math.min(LIMIT_TICKS * StoppableCall.TICK.toMillis(), limit / 2);
-        transactionsAreLate = ticks > LIMIT_TICKS && elapsed + TRANSACTION_RESERVE.toMillis() > drainTimeout.toMillis();
         boolean overdue = !open.isEmpty()
                 && ticks - openedTick > LIMIT_TICKS
                 && open.stream().noneMatch(this::hasDrainTimeout);
@@ -382,10 +378,13 @@ public final class WorkUnits {
         return interrupts && !open.isEmpty();
     }
 
-    /** A unit that contains the task's whole loop would delay each handover by the drain timeout. */
+    /** A call that contains the task's whole loop would delay each handover by the drain timeout. */
     private boolean hasDrainTimeout(Unit unit) {
-        return (unit.kind() == Kind.CALL || (unit.kind() != Kind.LOG_CALL && !transactionsAreLate))
-                && (hasStopPoint || endedNanos != null)
-                && nanoTime.getAsLong() - unit.beganNanos() < ENDLESS_NANOS;
+        return unit.kind() == Kind.CALL && isOneRound(unit);
+    }
+
+    /** Whether a unit is not expected to contain the task's whole loop. */
+    private boolean isOneRound(Unit unit) {
+        return (hasStopPoint || endedNanos != null) && nanoTime.getAsLong() - unit.beganNanos() < ENDLESS_NANOS;
     }
 }

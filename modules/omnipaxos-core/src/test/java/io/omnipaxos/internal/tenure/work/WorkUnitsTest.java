@@ -145,9 +145,9 @@ class WorkUnitsTest {
     }
 
     @Test
-    void aCallOfTheLogHasThreeSeconds() {
+    void aTransactionHasThreeSecondsEvenIfItIsBusy() {
         complete("first");
-        WorkUnits.begin("put", Kind.LOG_CALL, () -> false);
+        begin("second");
         units.interruptBetweenUnits();
 
         tick(LIMIT_TICKS);
@@ -158,14 +158,14 @@ class WorkUnitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CALL, false", "CALL, true", "TRANSACTION, false", "TRANSACTION, true", "REACTIVE_TRANSACTION, false"})
-    void aUnitInALoopHasTheDrainTimeoutUntilItIsThirtySecondsOld(Kind kind, boolean checks) {
+    @ValueSource(booleans = {false, true})
+    void aCallInALoopHasTheDrainTimeoutUntilItIsThirtySecondsOld(boolean checks) {
         if (checks) {
             units.check();
         } else {
             complete("first");
         }
-        WorkUnits.begin("unit", kind, () -> false);
+        WorkUnits.begin("call", Kind.CALL, () -> false);
         units.interruptBetweenUnits();
 
         tick(10 * LIMIT_TICKS);
@@ -177,8 +177,8 @@ class WorkUnitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"TRANSACTION, 27, 170", "TRANSACTION, 10, 30", "CALL, 27, 250", "CALL, 10, 80"})
-    void aTransactionLeavesMoreTimeForTheCleanupThanACall(Kind kind, int drainSeconds, int lastTick) {
+    @CsvSource({"TRANSACTION, 27, 30", "TRANSACTION, 10, 30", "CALL, 27, 250", "CALL, 10, 80"})
+    void onlyACallUsesTheDrainTimeout(Kind kind, int drainSeconds, int lastTick) {
         Duration drain = Duration.ofSeconds(drainSeconds);
         units.check();
         WorkUnits.begin("unit", kind, () -> false);
@@ -307,7 +307,7 @@ class WorkUnitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"27, 170, 200", "10, 30, 60", "4, 10, 20"})
+    @CsvSource({"27, 30, 60", "10, 30, 60", "4, 10, 20"})
     void thePartsOfATransactionStopInTimeToFinishBeforeItIsCutShort(int drainSeconds, int lastTick, int cutAfter) {
         Runnable transaction = stopInDelegatedTransaction();
         Duration drain = Duration.ofSeconds(drainSeconds);
@@ -330,11 +330,11 @@ class WorkUnitsTest {
         Runnable part = beginPartOf(transaction);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
 
-        tick(2 * LIMIT_TICKS);
         assertThat(beginPartOf(transaction)).isNull();
+        tick(LIMIT_TICKS);
+        part.run();
         assertThat(units.unitEnded()).isNotDone();
 
-        part.run();
         tick(1);
         awaitInterrupt();
     }
