@@ -37,13 +37,10 @@ enum Access {
     /** Hibernate takes its connection for the first statement. */
     DELAYED_JPA,
     LAZY_PROXY,
-    /** The tenant is selected before the transaction. */
     ROUTING,
     MYBATIS,
     JOOQ,
-    /** The tenant is selected within the transaction. */
     LAZY_PROXY_WITH_ROUTING,
-    /** The tenant is selected within the transaction. */
     DELAYED_JPA_WITH_ROUTING;
 
     static final ThreadLocal<String> TENANT = new ThreadLocal<>();
@@ -55,11 +52,7 @@ enum Access {
     record Client(DataSource source, PlatformTransactionManager manager, LongConsumer insert) {}
 
     boolean routes() {
-        return this == ROUTING || routesLate();
-    }
-
-    boolean routesLate() {
-        return this == LAZY_PROXY_WITH_ROUTING || this == DELAYED_JPA_WITH_ROUTING;
+        return this == ROUTING || this == LAZY_PROXY_WITH_ROUTING || this == DELAYED_JPA_WITH_ROUTING;
     }
 
     boolean delaysJpa() {

@@ -6,6 +6,7 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import io.omnipaxos.transactions.Stack.Threads;
+import jakarta.persistence.EntityManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,8 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -118,6 +121,11 @@ final class Application implements AutoCloseable {
 
     <T> T bean(Class<T> type) {
         return context.getBean(type);
+    }
+
+    EntityManager entities() {
+        return SharedEntityManagerCreator.createSharedEntityManager(
+                ((JpaTransactionManager) client.manager()).getEntityManagerFactory());
     }
 
     Work.Plain control() {

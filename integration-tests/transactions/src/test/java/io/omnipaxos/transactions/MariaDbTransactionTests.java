@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.transactions.Stack.Threads;
 import java.sql.SQLException;
+import java.sql.Statement;
+import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +54,32 @@ class MariaDbTransactionTests {
             assertThat(harmless).isTrue();
             assertThat(half).isFalse();
             assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(0, 1);
+        }
+    }
+
+    @Test
+    void aRollbackIsDetectedInWorkThatHibernateDoesNotObserve() throws SQLException {
+        Stack stack = new Stack(
+                Work.FENCED_JOB,
+                Access.DELAYED_JPA_WITH_ROUTING,
+                Pool.HIKARI,
+                Threads.PLATFORM,
+                Database.Product.MARIADB);
+        long id = DATABASE.reserveIds();
+        try (Application application = new Application(stack, DATABASE)) {
+            boolean succeeded = application.runJob(() -> application
+                    .entities()
+                    .unwrap(Session.class)
+                    .doWork(connection -> {
+                        try (Statement statement = connection.createStatement()) {
+                            statement.execute("insert into booking values (" + id + ")");
+                            statement.execute("rollback");
+                            statement.execute("insert into booking values (" + (id + 1) + ")");
+                        }
+                    }));
+
+            assertThat(succeeded).isFalse();
+            assertThat(DATABASE.committed(Database.DEFAULT, id)).isEmpty();
         }
     }
 }

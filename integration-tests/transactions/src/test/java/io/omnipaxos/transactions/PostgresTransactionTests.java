@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.transactions.Stack.Threads;
-import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.hibernate.Hibernate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,11 +28,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -90,40 +93,75 @@ class PostgresTransactionTests {
     @ParameterizedTest
     @EnumSource(names = {"LAZY_PROXY_WITH_ROUTING", "DELAYED_JPA_WITH_ROUTING"})
     @SuppressWarnings("try")
-    void theTenantCanBeSelectedAfterALockOrWithinAFencedMethod(Access access) throws SQLException {
+    void theTenantCanBeSelectedAfterALock(Access access) throws SQLException {
         start(access, Pool.HIKARI);
-        List<Runnable> calls = List.of(
-                () -> application.transactions.executeWithoutResult(status -> {
-                    try (FencedLock lock =
-                            application.bean(FencedLocks.class).tryLock("key").orElseThrow()) {
-                        insertForTenant();
-                    }
-                }),
-                () -> guarded.fenced(this::insertForTenant),
-                () -> application.transactions.executeWithoutResult(status -> guarded.fenced(this::insertForTenant)));
 
-        for (Runnable call : calls) {
-            application.call(call);
+        application.transactions.executeWithoutResult(status -> {
+            try (FencedLock lock =
+                    application.bean(FencedLocks.class).tryLock("key").orElseThrow()) {
+                insertForTenant();
+            }
+        });
 
-            assertThat(DATABASE.committed(Database.DEFAULT, id)).isEmpty();
-            assertThat(DATABASE.committed(Database.TENANT, id)).containsExactly(0);
+        assertThat(DATABASE.committed(Database.TENANT, id)).containsExactly(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void behindALazyProxyTheTenantCanBeSelectedWithinAFencedMethod(boolean joins) throws SQLException {
+        start(Access.LAZY_PROXY_WITH_ROUTING, Pool.HIKARI);
+
+        callFenced(joins, this::insertForTenant);
+
+        assertThat(DATABASE.committed(Database.TENANT, id)).containsExactly(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void otherwiseOnlyATenantThatIsSelectedTooLateCausesAWarning(boolean joins) throws SQLException {
+        start(Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI);
+        ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.omnipaxos.internal.fencing");
+        warnings.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(warnings);
+        try {
+            Access.TENANT.set(Database.TENANT);
+            callFenced(joins, this::insertForTenant);
+            assertThat(warnings.list).isEmpty();
+
+            Access.TENANT.remove();
             DATABASE.server().execute("delete from tenant.booking");
+            callFenced(joins, this::insertForTenant);
+            assertThat(warnings.list).singleElement().asString().contains("Select the tenant before the transaction");
+        } finally {
+            logger.detachAppender(warnings);
+            logger.setLevel(null);
+        }
+    }
+
+    private void callFenced(boolean joins, Runnable statements) {
+        if (joins) {
+            application.transactions.executeWithoutResult(status -> guarded.fenced(statements));
+        } else {
+            guarded.fenced(statements);
         }
     }
 
     @Test
-    void aSuspendedTransactionCanConnectWithinOneThatHasNot() throws SQLException {
-        start(Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI);
+    @EnabledForJreRange(min = JRE.JAVA_21)
+    void aSuspendedTransactionCanConnectWithinOneThatHasNot() throws Exception {
+        start(Access.DELAYED_JPA, Pool.HIKARI);
         DATABASE.server().execute("insert into app.booking values (" + id + ")");
-        EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(
-                ((JpaTransactionManager) application.client.manager()).getEntityManagerFactory());
 
-        application.call(() -> guarded.fenced(() -> {
-            Access.Booking lazy = entities.getReference(Access.Booking.class, id);
-            application.control().prepare(() -> Hibernate.initialize(lazy));
-            application.control().bookSeparately();
-            insert(id + 1);
-        }));
+        new VirtualThreadTaskExecutor()
+                .submit(() -> guarded.locked(() -> {
+                    Access.Booking lazy = application.entities().getReference(Access.Booking.class, id);
+                    application.control().prepare(() -> Hibernate.initialize(lazy));
+                    application.control().bookSeparately();
+                    insert(id + 1);
+                }))
+                .get(1, TimeUnit.MINUTES);
 
         assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(0, 1);
     }

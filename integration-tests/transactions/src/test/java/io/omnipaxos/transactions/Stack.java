@@ -71,6 +71,12 @@ record Stack(Work work, Access access, Pool pool, Threads threads, Product produ
         return pairs;
     }
 
+    /** A fenced transaction makes Hibernate connect at once, so only a lazy proxy lets it select its tenant later. */
+    boolean selectsTenantLate() {
+        return access == Access.LAZY_PROXY_WITH_ROUTING
+                || (access == Access.DELAYED_JPA_WITH_ROUTING && work == Work.UNFENCED_JOB);
+    }
+
     /** In database mode on PostgreSQL, the application's own commit verifies and releases a lock. */
     boolean usesDatabaseMode() {
         return work == Work.FENCED_LOCK && product == Product.POSTGRESQL && !access.routes();

@@ -132,7 +132,7 @@ final class Trial {
     }
 
     private void selectTenantUnlessLate() {
-        Access.TENANT.set(application.stack.access().routesLate() ? null : Database.TENANT);
+        Access.TENANT.set(application.stack.selectsTenantLate() ? null : Database.TENANT);
     }
 
     /** A task has a void resource until its first statement, which Spring discards when it is looked up. */

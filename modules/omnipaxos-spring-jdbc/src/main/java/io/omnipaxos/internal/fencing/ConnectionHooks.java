@@ -2,7 +2,6 @@ package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.reflection.NonPublicMember;
 import io.omnipaxos.internal.reflection.StandIns;
-import io.omnipaxos.internal.transaction.PersistenceContexts;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -20,7 +19,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.datasource.ConnectionHandle;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -55,7 +53,6 @@ final class ConnectionHooks {
     private @Nullable Hook inHolder;
     private @Nullable Hook inPool;
     private @Nullable Connection pooled;
-    private boolean isAwaitingSession;
     private boolean isInAction;
     private boolean isRemoved;
     private volatile boolean seesAllFailures;
@@ -72,41 +69,7 @@ final class ConnectionHooks {
 
     /** Runs an action just before the next statement is created, and until it succeeds. Returns false if that cannot be arranged. */
     boolean beforeNextStatement(Action action) {
-        return (isAwaitingSession || hookInPool(holder.getConnection()) != null || hookInHolder() != null)
-                && pending.add(action);
-    }
-
-    /**
-     * Lets the actions wait for the first statement of a Hibernate session that has no connection yet, or for the first use of the
-     * holder. Neither sees {@code Session.doWork}.
-     */
-    void hookInSession(Object session) {
-        ConnectionHandle handle = holder.getConnectionHandle();
-        if (isAwaitingSession || handle == null) {
-            return;
-        }
-        // Hibernate's handle releases nothing.
-        ConnectionHandle hook = () -> {
-            Connection connection = handle.getConnection();
-            isAwaitingSession = false;
-            try {
-                if (!isInAction) {
-                    runPending();
-                }
-            } catch (SQLException failure) {
-                throw FencedDatabase.translate(failure);
-            }
-            return connection;
-        };
-        PersistenceContexts.beforeEachStatement(session, () -> {
-            if (!pending.isEmpty()) {
-                hook.getConnection();
-            }
-        });
-        if (NonPublicMember.CONNECTION_HANDLE.isIn(holder)) {
-            NonPublicMember.CONNECTION_HANDLE.write(holder, hook);
-        }
-        isAwaitingSession = true;
+        return (hookInPool(holder.getConnection()) != null || hookInHolder() != null) && pending.add(action);
     }
 
     /** Reports each exception together with the connection, statement or result set that has thrown it. Connects a lazy proxy. */

@@ -117,11 +117,6 @@ final class FencedDatabase {
         return isLazy;
     }
 
-    /** Whether all connections are known to reach the same database and schema. */
-    boolean isPlain() {
-        return isPlain;
-    }
-
     /** Whether the application can still select the database after the transaction has begun. No statement of ours may come first. */
     boolean routesLate() {
         return routesLate;

@@ -12,7 +12,6 @@ import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.slots.HeldSlot;
 import io.omnipaxos.internal.transaction.OwnCallback;
-import io.omnipaxos.internal.transaction.PersistenceContexts;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -41,7 +41,6 @@ final class FencedTransaction {
 
     private @Nullable ConnectionHolder holder;
     private @Nullable ConnectionHooks hooks;
-    private @Nullable Object session;
     private @Nullable OwnTransaction own;
     private @Nullable SessionTags tags;
     private RowAddresses addresses = RowAddresses.NONE;
@@ -132,62 +131,67 @@ final class FencedTransaction {
                     && TransactionSynchronizationManager.getResource(database.dataSource())
                             instanceof ConnectionHolder bound) {
                 holder = bound;
-                watchSession(fences.stream().map(Fence::grant).toList(), false);
+                if (!fences.isEmpty()) {
+                    warnOfLateTenant();
+                    watchSession(fences.stream().map(Fence::grant).toList(), false);
+                } else if (VirtualThreads.isCurrent() && !WorkContext.current().isEmpty() && !database.isLazy()) {
+                    watchUnfenced(bound);
+                }
             }
         });
     }
 
     /** Lets the end of a grant or an interrupt end this transaction on the server. */
     private void watchSession(List<Grant> grants, boolean isJoined) {
-        // Timeouts and handovers also interrupt work that is not fenced.
-        if (holder == null
-                || (fences.isEmpty()
-                        && (!VirtualThreads.isCurrent() || WorkContext.current().isEmpty()))) {
-            return;
-        }
         BestEffort.run("watch the session of a transaction", () -> {
-            if (waitsForHibernate()) {
-                hooks().beforeNextStatement(() -> watchSession(grants, isJoined));
-            } else if (!fences.isEmpty()) {
-                allowAbort(grants, isJoined);
-                identifySessionInTime(isJoined && !routesLate());
-            } else if ((!manager.defersWrites() || session != null) && !isLazy()) {
-                // Another JPA provider does not reveal whether it has its connection.
+            allowAbort(grants, isJoined);
+            identifySessionInTime(isJoined && !routesLate());
+        });
+    }
+
+    /** Timeouts and handovers also interrupt work that is not fenced. Its connection is used only once the application has taken it. */
+    private void watchUnfenced(ConnectionHolder bound) {
+        Runnable prepare = () -> BestEffort.run("watch the session of a transaction", () -> {
+            if (!isLazy()) {
                 prepareCancellation(null);
+            }
+        });
+        Object session = manager.session();
+        DelayedConnection delayed = DelayedConnection.of(session);
+        if (delayed != null) {
+            delayed.afterConnect(bound, prepare);
+        } else if (session != null || !manager.defersWrites()) {
+            // Another JPA provider does not reveal whether it has its connection.
+            prepare.run();
+        }
+    }
+
+    /** Fencing makes Hibernate connect at once, because it would otherwise miss a rollback or a paused holder in {@code doWork}. */
+    private void warnOfLateTenant() {
+        BestEffort.run("watch the route of a transaction", () -> {
+            DataSource source = database().dataSource();
+            DelayedConnection delayed = !database().isLazy() && TransactionManagers.isRouting(source)
+                    ? DelayedConnection.of(manager.session())
+                    : null;
+            if (delayed != null) {
+                delayed.onChangedRoute(source, () -> {
+                    if (!isEnding) {
+                        manager.warnOfLateTenant();
+                    }
+                });
             }
         });
     }
 
-    /**
-     * Returns whether Hibernate has yet to take its connection and must take it first, and then hooks into its session. Only a fenced
-     * transaction on a single database may connect earlier.
-     */
-    private boolean waitsForHibernate() {
-        boolean mayConnect = database().isLazy() || (database().isPlain() && !fences.isEmpty());
-        Object unconnected = mayConnect ? null : unconnectedSession();
-        if (unconnected != null) {
-            hooks().hookInSession(unconnected);
-        }
-        return unconnected != null;
-    }
-
-    /** Keeps the session, because a lazy association can make it connect while another transaction is the current one. */
-    private @Nullable Object unconnectedSession() {
-        if (session == null) {
-            session = manager.session();
-        }
-        return session == null || PersistenceContexts.isConnected(session) ? null : session;
-    }
-
-    /** Whether the application can still select the database. No statement of ours may come first. */
+    /** Whether the application can still select the database behind a lazy proxy. */
     private boolean routesLate() {
-        return holder != null
-                && (waitsForHibernate() || (database().routesLate() && !FencedDatabase.hasTarget(connection())));
+        return database().routesLate() && !FencedDatabase.hasTarget(connection());
     }
 
     /** Whether a holder belongs to this transaction, and would take a connection from the pool if it were used. */
     boolean isUnconnected(Object other) {
-        return holder == other && (unconnectedSession() != null || !FencedDatabase.hasTarget(connection()));
+        return holder == other
+                && (DelayedConnection.of(manager.session()) != null || !FencedDatabase.hasTarget(connection()));
     }
 
     /**
@@ -316,6 +320,9 @@ final class FencedTransaction {
         if (verifies(grant)) {
             return;
         }
+        if (manager.database() != null) {
+            warnOfLateTenant();
+        }
         // A transaction without a connection has no snapshot yet.
         Connection connection = manager.database() == null || routesLate() ? null : connection();
         try {
@@ -333,7 +340,9 @@ final class FencedTransaction {
         }
         add(grant, connection);
         grant.joined.add(this);
-        watchSession(verifies(grant) ? List.of(grant) : List.of(), true);
+        if (verifies(grant)) {
+            watchSession(List.of(grant), true);
+        }
     }
 
     private void add(Grant grant, @Nullable Connection busy) {
@@ -396,7 +405,7 @@ final class FencedTransaction {
         boolean enters = part.claimTime();
         try {
             ConnectionHooks.Action watch = () -> part.watchForRollback(rows(part.grant), hooks());
-            if (database().routesLate() || waitsForHibernate()) {
+            if (database().routesLate()) {
                 hooks().beforeNextStatement(watch);
             } else {
                 watch.run();

@@ -42,6 +42,7 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
     private final PlatformTransactionManager manager;
     private final SingletonSupplier<@Nullable FencedDatabase> database;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfTenant = new AtomicBoolean();
 
     private ManagerListener(String name, PlatformTransactionManager manager) {
         this.name = name;
@@ -144,6 +145,16 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
                             + " JPA transaction manager on a supported database, or pass the fencing token to the resource yourself",
                     name,
                     Sentences.clause(reason));
+        }
+    }
+
+    void warnOfLateTenant() {
+        if (hasWarnedOfTenant.compareAndSet(false, true)) {
+            LOGGER.warn(
+                    "A fenced transaction of the manager '{}' had taken its connection before the routing data source selected another"
+                            + " target, so it uses the former database. Select the tenant before the transaction begins, or wrap the data"
+                            + " source in a LazyConnectionDataSourceProxy and qualify omnipaxos.fencing.table-name with a schema",
+                    name);
         }
     }
 
