@@ -19,6 +19,7 @@ final class Stacks {
             new Stack(Work.UNFENCED_JOB, Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI, VIRTUAL, POSTGRESQL),
             new Stack(Work.FENCED_JOB, Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI, PLATFORM, MARIADB),
             new Stack(Work.FENCED_JOB, Access.JDBC_TEMPLATE, Pool.DRUID_WITH_WALL, PLATFORM, MARIADB),
+            new Stack(Work.FENCED_LOCK, Access.JDBC_TEMPLATE, Pool.DRUID_WITH_WALL, PLATFORM, POSTGRESQL),
             new Stack(Work.FENCED_JOB, Access.JPA, Pool.DRUID_WITH_WALL, VIRTUAL, POSTGRESQL));
 
     private Stacks() {}

@@ -26,7 +26,12 @@ public record SlotFence(String key, @Nullable HeldSlot held, String clusterId, S
     private static final String SERVER = "CAST(EXTRACT(EPOCH FROM pg_postmaster_start_time()) * 1000000 AS BIGINT)";
 
     private static final String WHERE = " WHERE cluster_id = ? AND slot_number = ?";
-    private static final String WHERE_HELD = WHERE + " AND claim_id = ? AND " + SERVER + " = ?";
+    private static final String WHERE_HELD = WHERE + " AND claim_id = ? AND server.started = ?";
+
+    /** A subquery, because Druid's wall filter rejects these functions in a condition. */
+    private static final String SESSION =
+            "(SELECT " + SERVER + " AS started, current_setting('transaction_isolation') AS level) server";
+
     private static final String GRANT =
             "Grant it SELECT and UPDATE on that table, without row-level security, and USAGE on its schema";
     private static final String PERMISSION_DENIED = "42501";
@@ -104,7 +109,8 @@ public record SlotFence(String key, @Nullable HeldSlot held, String clusterId, S
         return matches(
                 rows,
                 mark,
-                "SELECT 1" + JdbcRows.LIMIT_SILENCE + " FROM " + prefix + "lock" + WHERE_HELD + " FOR SHARE");
+                "SELECT 1" + JdbcRows.LIMIT_SILENCE + " FROM " + prefix + "lock, " + SESSION + WHERE_HELD
+                        + " FOR SHARE");
     }
 
     /**
@@ -115,8 +121,8 @@ public record SlotFence(String key, @Nullable HeldSlot held, String clusterId, S
         return matches(
                 rows,
                 mark,
-                "UPDATE " + prefix + "lock SET claim_id = 0, holder = ''" + WHERE_HELD
-                        + " AND current_setting('transaction_isolation') <> 'serializable' RETURNING 1"
+                "UPDATE " + prefix + "lock SET claim_id = 0, holder = '' FROM " + SESSION + WHERE_HELD
+                        + " AND server.level <> 'serializable' RETURNING 1"
                         + JdbcRows.LIMIT_SILENCE);
     }
 

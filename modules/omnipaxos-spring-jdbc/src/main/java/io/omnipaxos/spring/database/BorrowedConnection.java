@@ -69,7 +69,9 @@ final class BorrowedConnection {
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         }
         this.serverSidePrepare = ServerSidePrepare.of(connection);
-        this.combinesStatements = serverSidePrepare.keepsPlans() && isolation <= Connection.TRANSACTION_READ_COMMITTED;
+        this.combinesStatements = serverSidePrepare.keepsPlans()
+                && isolation <= Connection.TRANSACTION_READ_COMMITTED
+                && acceptsSeveralStatements(connection);
         DatabaseMetaData metaData = connection.getMetaData();
         this.platform = Platform.of(metaData.getDatabaseProductName());
         this.driverName = String.valueOf(metaData.getDriverName());
@@ -86,6 +88,16 @@ final class BorrowedConnection {
             Pools.discard(connection);
             JdbcUtils.closeConnection(connection);
             throw failure;
+        }
+    }
+
+    /** SQL filters such as Druid's wall reject them when they are prepared, for which PostgreSQL's driver sends nothing. */
+    private static boolean acceptsSeveralStatements(Connection connection) {
+        try {
+            connection.prepareStatement("SELECT 1 /* first */;SELECT 2").close();
+            return true;
+        } catch (SQLException rejected) {
+            return false;
         }
     }
 

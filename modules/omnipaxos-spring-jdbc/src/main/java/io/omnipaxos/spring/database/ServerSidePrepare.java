@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -42,10 +43,15 @@ final class ServerSidePrepare {
         return keepsPlans;
     }
 
-    /** Makes the server plan the statements again, if it keeps their plans. */
-    void discardPlans(Connection connection) throws SQLException {
-        if (keepsPlans) {
-            Queries.execute(connection, "DISCARD PLANS");
+    /** Makes the server plan the statements again, if it keeps their plans. An SQL filter may reject that. */
+    void discardPlans(Connection connection) {
+        try {
+            if (keepsPlans) {
+                Queries.execute(connection, "DISCARD PLANS");
+            }
+        } catch (SQLException failure) {
+            LoggerFactory.getLogger(ServerSidePrepare.class)
+                    .debug("Could not discard the plans of a connection", failure);
         }
     }
 
