@@ -14,10 +14,12 @@ import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.transactions.Stack.Threads;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.hibernate.Hibernate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -36,7 +39,12 @@ import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The library's callbacks leave the application's transaction as plain Spring would. */
 @Tag("long")
@@ -215,6 +223,38 @@ class PostgresTransactionTests {
         assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(2);
     }
 
+    /** Spring then skips the listeners and the rollback, or commits although the transaction is marked. */
+    @ParameterizedTest
+    @CsvSource({
+        "JDBC_TEMPLATE, timeout",
+        "JDBC_TEMPLATE, rollback",
+        "JDBC_TEMPLATE, mark",
+        "LAZY_PROXY, timeout",
+        "JPA, mark"
+    })
+    void aFormerHolderDoesNotCommitWhateverASynchronizationDoes(Access access, String action) throws SQLException {
+        start(access, Pool.HIKARI);
+        Runnable statements = () -> {
+            insert(id);
+            DATABASE.server().execute("update " + application.fencingTable + " set token = token + 1");
+            TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean readOnly) {
+                    switch (action) {
+                        case "timeout" -> throw new TransactionTimedOutException("The deadline has passed");
+                        case "rollback" -> throw new UnexpectedRollbackException("An inner transaction has failed");
+                        default -> status.setRollbackOnly();
+                    }
+                }
+            });
+        };
+
+        assertThatException().isThrownBy(() -> guarded.fenced(statements));
+
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).isEmpty();
+    }
+
     @Test
     void otherListenersSeeTheEndOfEachTransactionThatTheySawBegin() throws SQLException {
         start(Access.JDBC_TEMPLATE, Pool.HIKARI);
@@ -237,6 +277,30 @@ class PostgresTransactionTests {
 
         assertThat(first.begun).isEqualTo(2).isEqualTo(first.ended);
         assertThat(last.begun).isOne().isEqualTo(last.ended);
+    }
+
+    @Test
+    void aLockInTheLockTableIsVerifiedBehindDruidsWall() throws SQLException {
+        Stack stack = new Stack(
+                Work.FENCED_LOCK,
+                Access.JDBC_TEMPLATE,
+                Pool.DRUID_WITH_WALL,
+                Threads.PLATFORM,
+                Database.Product.POSTGRESQL);
+        application = new Application(stack, DATABASE, Guarded.class);
+        guarded = application.bean(Guarded.class);
+        String marks = "select token from " + application.fencingTable;
+        AtomicBoolean usesSlot = new AtomicBoolean();
+        Runnable look = () -> usesSlot.set(DATABASE.server().query(marks).isEmpty());
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            guarded.fenced(look);
+            return usesSlot.get();
+        });
+
+        callFenced(false, () -> insert(id));
+        callFenced(true, () -> insert(id + 1));
+
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(0, 1);
     }
 
     @Test

@@ -45,6 +45,7 @@ final class FencedTransaction {
     private @Nullable SessionTags tags;
     private RowAddresses addresses = RowAddresses.NONE;
     private OpenTransactions.@Nullable Entry abortable;
+    private boolean hasCompletion;
     private boolean isCommitting;
     private @Nullable RuntimeException reasonForRollback;
 
@@ -143,6 +144,10 @@ final class FencedTransaction {
 
     /** Lets the end of a grant or an interrupt end this transaction on the server. */
     private void watchSession(List<Grant> grants, boolean isJoined) {
+        if (!hasCompletion && isInnermost() && TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new Completion());
+            hasCompletion = true;
+        }
         BestEffort.run("watch the session of a transaction", () -> {
             allowAbort(grants, isJoined);
             identifySessionInTime(isJoined && !routesLate());
@@ -288,7 +293,6 @@ final class FencedTransaction {
                         ? prepared.request()
                         : database().cancelRequest(connection, ofSession, grants.get(0).settings);
             });
-            TransactionSynchronizationManager.registerSynchronization(new Completion());
         }
         for (Grant grant : grants) {
             abortable.watch(grant, isJoined);
@@ -305,6 +309,29 @@ final class FencedTransaction {
         @Override
         public void afterCompletion(int status) {
             forbidAbort();
+            if (!isCommitting && !(isEnding && status == STATUS_ROLLED_BACK)) {
+                BestEffort.run("roll back a transaction", FencedTransaction.this::rollBackUnverified);
+            }
+        }
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+    }
+
+    /**
+     * After a {@code TransactionException} from a callback of the application, Spring neither has the fence verified nor rolls back. It then
+     * restores auto-commit, which would commit.
+     */
+    private void rollBackUnverified() {
+        if (!isUnconnected(holder())) {
+            Connection connection = connection();
+            try {
+                connection.rollback();
+            } catch (SQLException | RuntimeException failure) {
+                Pools.discard(connection);
+            }
         }
     }
 
@@ -445,7 +472,7 @@ final class FencedTransaction {
     void beforeCommit() {
         forbidAbort();
         removeHooks();
-        if (fences.isEmpty() || execution.isRollbackOnly()) {
+        if (fences.isEmpty() || manager.rollsBackInsteadOfCommit(execution)) {
             isEnding = true;
             return;
         }

@@ -23,6 +23,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
@@ -102,6 +103,13 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
     /** Whether the manager may hold writes back until the commit, as JPA does. */
     boolean defersWrites() {
         return !(manager instanceof DataSourceTransactionManager);
+    }
+
+    /** Only a JPA provider does so. Spring itself commits a transaction that a synchronization has marked as rollback-only. */
+    boolean rollsBackInsteadOfCommit(TransactionExecution execution) {
+        return execution instanceof AbstractTransactionStatus status
+                && status.isGlobalRollbackOnly()
+                && PersistenceContexts.isJpaManager(manager);
     }
 
     /** Returns the Hibernate session of the current transaction, or null if it has none. */

@@ -38,6 +38,10 @@ public final class PersistenceContexts {
                 .anyMatch(type -> type.getName().startsWith("org.springframework.orm."));
     }
 
+    public static boolean isJpaManager(Object manager) {
+        return supertype(manager.getClass(), "org.springframework.orm.jpa.JpaTransactionManager") != null;
+    }
+
     /** Whether a Hibernate session of this thread has entities, which it returns again without reading the database. */
     public static boolean holdEntities() {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
