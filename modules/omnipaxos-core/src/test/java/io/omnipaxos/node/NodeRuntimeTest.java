@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,11 +101,15 @@ class NodeRuntimeTest {
             OmniPaxosNode node = cluster.node(cluster.awaitLeader());
             CompletableFuture<?> unused = storage.appendAndBlock(node);
 
+            AtomicReference<NodeStatus> seen = new AtomicReference<>();
             NodeCluster.await(
-                    () -> node.status().withoutVote() != null
-                            && !node.leadership().isLeader(),
+                    () -> {
+                        boolean isLeader = node.leadership().isLeader();
+                        seen.set(node.status());
+                        return !isLeader && seen.get().withoutVote() != null;
+                    },
                     "it seems to be well");
-            NodeStatus status = node.status();
+            NodeStatus status = seen.get();
             storage.writeOn();
 
             assertThat(status.withoutVote()).startsWith("this node has waited for its storage for ");
