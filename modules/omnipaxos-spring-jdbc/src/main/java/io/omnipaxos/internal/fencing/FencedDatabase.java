@@ -421,6 +421,14 @@ final class FencedDatabase {
             }
             try {
                 return attempt(rows, settings, statements);
+            } catch (SQLException failure) {
+                // A pool discards a lost connection when a call fails, but HikariCP does not observe all calls.
+                BestEffort.run("report a lost connection", () -> {
+                    if (Pools.physical(connection).isClosed()) {
+                        rows.query("SELECT 1", row -> true);
+                    }
+                });
+                throw failure;
             } finally {
                 if (!autoCommit) {
                     Pools.restoreAutoCommit(connection, false);
