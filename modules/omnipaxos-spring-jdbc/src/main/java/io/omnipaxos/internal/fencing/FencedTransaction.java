@@ -8,7 +8,6 @@ import io.omnipaxos.internal.fencing.FencedDatabase.UnusableTableException;
 import io.omnipaxos.internal.grant.GrantedLock;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.JobRun;
-import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.slots.HeldSlot;
 import io.omnipaxos.internal.transaction.OwnCallback;
@@ -24,8 +23,6 @@ import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.PermissionDeniedDataAccessException;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionStatus;
@@ -38,19 +35,14 @@ final class FencedTransaction {
     private final ManagerListener manager;
     private final TransactionExecution execution;
     private final List<Fence> fences = new ArrayList<>();
+    private final BoundConnection bound;
+    private final SessionWatch session;
 
-    private @Nullable ConnectionHolder holder;
-    private @Nullable ConnectionHooks hooks;
     private @Nullable OwnTransaction own;
-    private @Nullable SessionTags tags;
     private RowAddresses addresses = RowAddresses.NONE;
-    private OpenTransactions.@Nullable Entry abortable;
     private boolean hasCompletion;
     private boolean isCommitting;
     private @Nullable RuntimeException reasonForRollback;
-
-    /** Cancels the running statement. It is set only on a virtual thread, and is also read by a thread that aborts the transaction. */
-    private volatile @Nullable StatementCancellation cancellation;
 
     /** The grant whose method this transaction surrounds, once the method has returned its result. */
     private @Nullable Grant returned;
@@ -64,6 +56,8 @@ final class FencedTransaction {
     FencedTransaction(ManagerListener manager, TransactionExecution execution) {
         this.manager = manager;
         this.execution = execution;
+        this.bound = new BoundConnection(manager);
+        this.session = new SessionWatch(manager, execution, bound, fences);
     }
 
     boolean is(TransactionExecution other) {
@@ -81,17 +75,12 @@ final class FencedTransaction {
 
     /** Whether statements on the manager's data source would run in this transaction, which is not so while it is suspended. */
     boolean isCurrent() {
-        return !isEnding && isBound();
+        return !isEnding && bound.isBound();
     }
 
     /** Whether the thread is in a callback after the commit or rollback, where other transactions would join this finished one. */
     boolean isFinishedButJoinable() {
-        return isEnding && manager.database() != null && isBound();
-    }
-
-    private boolean isBound() {
-        FencedDatabase database = manager.database();
-        return database == null || holder == TransactionSynchronizationManager.getResource(database.dataSource());
+        return isEnding && manager.database() != null && bound.isBound();
     }
 
     /** Continues outside this transaction, which stays suspended meanwhile. */
@@ -127,16 +116,14 @@ final class FencedTransaction {
     /** Never throws, because Spring would leave the transaction bound to the thread, and all later ones would join it. */
     void afterBegin() {
         BestEffort.run("find the connection of a transaction", () -> {
-            FencedDatabase database = manager.database();
-            if (database != null
-                    && TransactionSynchronizationManager.getResource(database.dataSource())
-                            instanceof ConnectionHolder bound) {
-                holder = bound;
+            if (bound.find()) {
                 if (!fences.isEmpty()) {
                     warnOfLateTenant();
                     watchSession(fences.stream().map(Fence::grant).toList(), false);
-                } else if (VirtualThreads.isCurrent() && !WorkContext.current().isEmpty() && !database.isLazy()) {
-                    watchUnfenced(bound);
+                } else if (VirtualThreads.isCurrent()
+                        && !WorkContext.current().isEmpty()
+                        && !database().isLazy()) {
+                    session.watchUnfenced();
                 }
             }
         });
@@ -144,31 +131,13 @@ final class FencedTransaction {
 
     /** Lets the end of a grant or an interrupt end this transaction on the server. */
     private void watchSession(List<Grant> grants, boolean isJoined) {
-        if (!hasCompletion && isInnermost() && TransactionSynchronizationManager.isSynchronizationActive()) {
+        if (!hasCompletion
+                && ManagerListener.isInnermost(execution)
+                && TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new Completion());
             hasCompletion = true;
         }
-        BestEffort.run("watch the session of a transaction", () -> {
-            allowAbort(grants, isJoined);
-            identifySessionInTime(isJoined && !routesLate());
-        });
-    }
-
-    /** Timeouts and handovers also interrupt work that is not fenced. Its connection is used only once the application has taken it. */
-    private void watchUnfenced(ConnectionHolder bound) {
-        Runnable prepare = () -> BestEffort.run("watch the session of a transaction", () -> {
-            if (!isLazy()) {
-                prepareCancellation(null);
-            }
-        });
-        Object session = manager.session();
-        DelayedConnection delayed = DelayedConnection.of(session);
-        if (delayed != null) {
-            delayed.afterConnect(bound, prepare);
-        } else if (session != null || !manager.defersWrites()) {
-            // Another JPA provider does not reveal whether it has its connection.
-            prepare.run();
-        }
+        session.watchFenced(grants, isJoined, own != null);
     }
 
     /** Fencing makes Hibernate connect at once, because it would otherwise miss a rollback or a paused holder in {@code doWork}. */
@@ -188,156 +157,36 @@ final class FencedTransaction {
         });
     }
 
-    /** Whether the application can still select the database behind a lazy proxy. */
-    private boolean routesLate() {
-        return database().routesLate() && !FencedDatabase.hasTarget(connection());
+    boolean isUnconnected(Object holder) {
+        return bound.isUnconnected(holder);
     }
 
-    /** Whether a holder belongs to this transaction, and would take a connection from the pool if it were used. */
-    boolean isUnconnected(Object other) {
-        return holder == other
-                && (DelayedConnection.of(manager.session()) != null || !FencedDatabase.hasTarget(connection()));
-    }
-
-    /**
-     * Identifies the database session, so that its statements can be ended from outside. With a lazy proxy this is put off where possible,
-     * because it would take a connection from the pool before the application needs one.
-     */
-    private void identifySessionInTime(boolean isConnected) {
-        boolean isLazy = isLazy();
-        if (isLazy && own == null && !database().needsTags() && !VirtualThreads.isCurrent()) {
-            return;
-        }
-        // A job's run under JPA might never be identified later, because the provider's statements can bypass the hook.
-        boolean isRun = fences.stream().anyMatch(fence -> fence.grant().run != null);
-        boolean canWait = isLazy && own == null && !(isRun && manager.defersWrites());
-        if (!isConnected && (database().routesLate() || canWait)) {
-            hooks().beforeNextStatement(() -> {
-                // Connects first, so that an exhausted pool causes one timeout, and not one per fencing statement.
-                connection().getMetaData();
-                identifySession(null);
-            });
-        } else {
-            identifySession(isConnected || manager.defersWrites() ? null : hooks());
-        }
-    }
-
-    private boolean isLazy() {
-        return database().isLazy() || connection() instanceof ConnectionProxy;
-    }
-
-    private void prepareCancellation(@Nullable FencingSettings settings) {
-        BestEffort.run("prepare the cancellation of a statement", () -> {
-            Runnable request = database().cancelRequest(connection(), tags(), settings);
-            if (request != null) {
-                cancellation = new StatementCancellation(Pools.physical(connection()), request);
-            }
-        });
-    }
-
-    /** Whether a statement is ended on the server if an interrupt closes its socket. */
     boolean cancelsInterruptedStatement() {
-        return cancellation != null;
-    }
-
-    private void identifySession(@Nullable ConnectionHooks ofFirstStatement) {
-        if (!isInnermost()) {
-            return;
-        }
-        tag();
-        if (VirtualThreads.isCurrent()) {
-            prepareCancellation(fences.get(0).grant().settings);
-        }
-        if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
-            BestEffort.run(
-                    "name a session",
-                    () -> database().sessionNames.add(rows(fences.get(0).grant()), marks(), ofFirstStatement));
-        }
-    }
-
-    /** Whether this is the thread's innermost transaction. Otherwise the thread's synchronizations belong to another manager's. */
-    private boolean isInnermost() {
-        List<FencedTransaction> open = ManagerListener.open();
-        return open.indexOf(this) == open.size() - 1;
-    }
-
-    private SessionTags tags() {
-        if (tags == null) {
-            tags = database().newTags();
-        }
-        return tags;
-    }
-
-    private void tag() {
-        BestEffort.run("tag a session", () -> tags().add(rows(fences.get(0).grant()), marks()));
-    }
-
-    private List<Mark> marks() {
-        return fences.stream().map(Fence::mark).toList();
-    }
-
-    /** Lets the end of a grant abort this transaction until its completion begins. Spring skips the listeners if a callback fails the commit. */
-    private void allowAbort(List<Grant> grants, boolean isJoined) {
-        if (grants.isEmpty() || !TransactionSynchronizationManager.isSynchronizationActive()) {
-            return;
-        }
-        if (abortable == null) {
-            if (!isInnermost()) {
-                return;
-            }
-            Connection connection = connection();
-            SessionTags ofSession = tags();
-            abortable = database().abortable(connection, () -> {
-                StatementCancellation prepared = cancellation;
-                return prepared != null
-                        ? prepared.request()
-                        : database().cancelRequest(connection, ofSession, grants.get(0).settings);
-            });
-        }
-        for (Grant grant : grants) {
-            abortable.watch(grant, isJoined);
-        }
-    }
-
-    private final class Completion implements TransactionSynchronization, OwnCallback {
-
-        @Override
-        public void beforeCompletion() {
-            forbidAbort();
-        }
-
-        @Override
-        public void afterCompletion(int status) {
-            forbidAbort();
-            if (!isCommitting && !(isEnding && status == STATUS_ROLLED_BACK)) {
-                BestEffort.run("roll back a transaction", FencedTransaction.this::rollBackUnverified);
-            }
-        }
-
-        @Override
-        public int getOrder() {
-            return HIGHEST_PRECEDENCE;
-        }
+        return session.cancelsInterruptedStatement();
     }
 
     /**
      * After a {@code TransactionException} from a callback of the application, Spring neither has the fence verified nor rolls back. It then
      * restores auto-commit, which would commit.
      */
-    private void rollBackUnverified() {
-        if (!isUnconnected(holder())) {
-            Connection connection = connection();
-            try {
-                connection.rollback();
-            } catch (SQLException | RuntimeException failure) {
-                Pools.discard(connection);
+    private final class Completion implements TransactionSynchronization, OwnCallback {
+
+        @Override
+        public void beforeCompletion() {
+            session.forbidAbort();
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            session.forbidAbort();
+            if (!isCommitting && !(isEnding && status == STATUS_ROLLED_BACK)) {
+                BestEffort.run("roll back a transaction", bound::rollBack);
             }
         }
-    }
 
-    private void forbidAbort() {
-        if (abortable != null) {
-            abortable.release();
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
         }
     }
 
@@ -351,11 +200,11 @@ final class FencedTransaction {
             warnOfLateTenant();
         }
         // A transaction without a connection has no snapshot yet.
-        Connection connection = manager.database() == null || routesLate() ? null : connection();
+        Connection connection = manager.database() == null || bound.routesLate() ? null : bound.connection();
         try {
             if (connection != null
                     && SqlDialect.of(connection) != null
-                    && rows(grant).isolation() > Connection.TRANSACTION_READ_COMMITTED) {
+                    && bound.rows(grant).isolation() > Connection.TRANSACTION_READ_COMMITTED) {
                 throw new IllegalTransactionStateException("The fenced method " + method
                         + " was called in a running transaction whose snapshot may be older than the token of '"
                         + grant.resource
@@ -431,9 +280,9 @@ final class FencedTransaction {
         OwnTransaction part = Objects.requireNonNull(own);
         boolean enters = part.claimTime();
         try {
-            ConnectionHooks.Action watch = () -> part.watchForRollback(rows(part.grant), hooks());
+            ConnectionHooks.Action watch = () -> part.watchForRollback(bound.rows(part.grant), bound.hooks());
             if (database().routesLate()) {
-                hooks().beforeNextStatement(watch);
+                bound.hooks().beforeNextStatement(watch);
             } else {
                 watch.run();
             }
@@ -445,7 +294,7 @@ final class FencedTransaction {
 
     /** Returns the database, which exists if this transaction verifies a grant. */
     FencedDatabase database() {
-        return Objects.requireNonNull(manager.database());
+        return bound.database();
     }
 
     /** Rolls an incomplete run back, so that the caller gets the method's own exception or result instead of a failure of the commit. */
@@ -464,14 +313,14 @@ final class FencedTransaction {
     }
 
     void beforeRollback() {
-        forbidAbort();
-        removeHooks();
+        session.forbidAbort();
+        bound.removeHooks();
         isEnding = true;
     }
 
     void beforeCommit() {
-        forbidAbort();
-        removeHooks();
+        session.forbidAbort();
+        bound.removeHooks();
         if (fences.isEmpty() || manager.rollsBackInsteadOfCommit(execution)) {
             isEnding = true;
             return;
@@ -481,12 +330,12 @@ final class FencedTransaction {
                 // Flushes first, so that no application code or lock wait lies between verification and commit.
                 flush(status);
             }
-            RuntimeException refusal = abortable == null ? null : abortable.refusal();
+            RuntimeException refusal = session.refusal();
             if (refusal != null) {
                 throw fences.get(0).grant().refuse(refusal);
             }
             fences.sort(Comparator.comparing(Fence::grant, Grant.ORDER));
-            tag();
+            session.tag();
             fences.forEach(this::verify);
             fences.forEach(fence -> fence.grant().requireNotStopped());
         } finally {
@@ -504,20 +353,18 @@ final class FencedTransaction {
 
     /** Flushes the application's deferred writes. They may wait for locks, so the transaction can be aborted meanwhile. */
     private void flush(TransactionStatus status) {
-        if (abortable != null) {
-            abortable.resume();
-        }
+        session.allowAbortAgain();
         try {
             ThreadTransactions.rollBackOnFailure(status::flush);
         } finally {
-            forbidAbort();
+            session.forbidAbort();
         }
     }
 
     private void verify(Fence fence) {
         Grant grant = fence.grant();
         try {
-            JdbcRows rows = rows(grant);
+            JdbcRows rows = bound.rows(grant);
             if (fence.slot() != null) {
                 verifySlot(rows, grant, fence.slot(), fence.mark());
                 return;
@@ -585,21 +432,21 @@ final class FencedTransaction {
 
     private void write() throws SQLException {
         if (own != null) {
-            own.beforeCommit(rows(own.grant));
+            own.beforeCommit(bound.rows(own.grant));
         }
         for (Fence fence : fences) {
             Grant grant = fence.grant();
             if (fence.slot() == null && grant.isReleased() && !ManagerListener.isNeeded(grant, database())) {
-                rows(grant).delete(grant.resource.id(), grant.token);
+                bound.rows(grant).delete(grant.resource.id(), grant.token);
             }
         }
     }
 
     /** Tells the run what became of this transaction, because the application may catch the exception. */
     void ended(boolean committed, @Nullable Throwable failure, boolean isOfRollback) {
-        forbidAbort();
+        session.forbidAbort();
         // Spring does not announce the rollback after a synchronization has failed the commit.
-        removeHooks();
+        bound.removeHooks();
         if (committed && freed != null) {
             freed.freed();
         }
@@ -609,29 +456,18 @@ final class FencedTransaction {
         // A rollback fails only if the connection is lost.
         if (failure != null && (isOfRollback || Disruptions.isConnectionFailure(failure))) {
             disrupt(failure);
-        } else if (!committed && isCommitting && isClosed()) {
+        } else if (!committed && isCommitting && bound.isClosed()) {
             // JPA reports a failed commit as a rollback.
             disrupt(null);
         }
-        StatementCancellation prepared = cancellation;
-        if (!committed
-                && prepared != null
-                && (!ConnectionHooks.isOpen(prepared.physical()) || (isOfRollback && failure != null))) {
-            prepared.send();
+        if (!committed) {
+            session.cancelAbandonedStatement(isOfRollback && failure != null);
         }
         if (failure != null && isOfRollback && !isCommitting) {
             explainAbort(failure);
         }
         if (reasonForRollback != null && failure == null && isOfRollback) {
             throw reasonForRollback;
-        }
-    }
-
-    private boolean isClosed() {
-        try {
-            return connection().isClosed();
-        } catch (SQLException | RuntimeException unusable) {
-            return true;
         }
     }
 
@@ -645,7 +481,7 @@ final class FencedTransaction {
             }
         }
         // The grant may be suspended, or have resumed since the abort.
-        RuntimeException refusal = abortable == null ? null : abortable.refusal();
+        RuntimeException refusal = session.refusal();
         if (refusal != null) {
             throw RunProgress.refuse(refusal);
         }
@@ -664,35 +500,5 @@ final class FencedTransaction {
                 .map(fence -> fence.grant().run)
                 .filter(Objects::nonNull)
                 .forEach(run -> run.progress().disrupted(failure));
-    }
-
-    private JdbcRows rows(Grant grant) throws SQLException {
-        return FencedDatabase.rows(connection(), grant.settings);
-    }
-
-    private void removeHooks() {
-        if (hooks != null) {
-            hooks.remove();
-        }
-    }
-
-    private ConnectionHooks hooks() {
-        if (hooks == null) {
-            hooks = new ConnectionHooks(holder(), !manager.defersWrites());
-        }
-        return hooks;
-    }
-
-    private Connection connection() {
-        return holder().getConnection();
-    }
-
-    private ConnectionHolder holder() {
-        if (holder == null) {
-            throw new IllegalStateException(
-                    "The transaction manager '" + manager.name()
-                            + "' does not expose the JDBC connection of its transactions, so they cannot be fenced. Set its JpaDialect");
-        }
-        return holder;
     }
 }

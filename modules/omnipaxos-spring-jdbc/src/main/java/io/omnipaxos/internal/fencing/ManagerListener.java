@@ -86,6 +86,12 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
                 : open.stream().filter(other -> !other.isCompleted()).toList();
     }
 
+    /** Whether a transaction is the thread's innermost one. Otherwise the thread's synchronizations belong to another manager's. */
+    static boolean isInnermost(TransactionExecution execution) {
+        List<FencedTransaction> open = open();
+        return open.isEmpty() || open.get(open.size() - 1).is(execution);
+    }
+
     static boolean isOutsideTransactions() {
         return open().isEmpty() && !TransactionSynchronizationManager.isSynchronizationActive();
     }

@@ -1,0 +1,109 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.internal.jdbc.Pools;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The connection that a manager has bound to the thread for one transaction. Confined to that thread. */
+final class BoundConnection {
+
+    private final ManagerListener manager;
+
+    private @Nullable ConnectionHolder holder;
+    private @Nullable ConnectionHooks hooks;
+
+    BoundConnection(ManagerListener manager) {
+        this.manager = manager;
+    }
+
+    /** Finds the holder of a transaction that has just begun, and returns whether there is one. Takes no connection. */
+    boolean find() {
+        FencedDatabase database = manager.database();
+        if (database != null
+                && TransactionSynchronizationManager.getResource(database.dataSource())
+                        instanceof ConnectionHolder found) {
+            holder = found;
+        }
+        return holder != null;
+    }
+
+    boolean isBound() {
+        FencedDatabase database = manager.database();
+        return database == null || holder == TransactionSynchronizationManager.getResource(database.dataSource());
+    }
+
+    boolean isLazy() {
+        return database().isLazy() || connection() instanceof ConnectionProxy;
+    }
+
+    /** Whether the application can still select the database behind a lazy proxy. */
+    boolean routesLate() {
+        return database().routesLate() && !FencedDatabase.hasTarget(connection());
+    }
+
+    /** Whether a holder belongs to this transaction, and would take a connection from the pool if it were used. */
+    boolean isUnconnected(Object other) {
+        return holder == other
+                && (DelayedConnection.of(manager.session()) != null || !FencedDatabase.hasTarget(connection()));
+    }
+
+    boolean isClosed() {
+        try {
+            return connection().isClosed();
+        } catch (SQLException | RuntimeException unusable) {
+            return true;
+        }
+    }
+
+    /** Rolls back without the manager, or else discards the connection. */
+    void rollBack() {
+        if (!isUnconnected(holder())) {
+            Connection connection = connection();
+            try {
+                connection.rollback();
+            } catch (SQLException | RuntimeException failure) {
+                Pools.discard(connection);
+            }
+        }
+    }
+
+    JdbcRows rows(Grant grant) throws SQLException {
+        return FencedDatabase.rows(connection(), grant.settings);
+    }
+
+    void removeHooks() {
+        if (hooks != null) {
+            hooks.remove();
+        }
+    }
+
+    ConnectionHooks hooks() {
+        if (hooks == null) {
+            hooks = new ConnectionHooks(holder(), !manager.defersWrites());
+        }
+        return hooks;
+    }
+
+    Connection connection() {
+        return holder().getConnection();
+    }
+
+    ConnectionHolder holder() {
+        if (holder == null) {
+            throw new IllegalStateException(
+                    "The transaction manager '" + manager.name()
+                            + "' does not expose the JDBC connection of its transactions, so they cannot be fenced. Set its JpaDialect");
+        }
+        return holder;
+    }
+
+    /** Returns the database, which exists if the transaction verifies a grant. */
+    FencedDatabase database() {
+        return Objects.requireNonNull(manager.database());
+    }
+}

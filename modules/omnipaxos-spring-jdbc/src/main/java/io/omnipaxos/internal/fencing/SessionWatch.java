@@ -1,0 +1,186 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.internal.concurrent.VirtualThreads;
+import io.omnipaxos.internal.fencing.FenceRows.Mark;
+import io.omnipaxos.internal.fencing.FencedDatabase.Fence;
+import io.omnipaxos.internal.jdbc.Pools;
+import java.sql.Connection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Lets the end of a grant, a successor or an interrupt end one transaction on the server. Safety does not depend on it. Confined to the
+ * transaction's thread.
+ */
+final class SessionWatch {
+
+    private final ManagerListener manager;
+    private final TransactionExecution execution;
+    private final BoundConnection bound;
+
+    /** The transaction's list, which grows when a fenced method joins it. */
+    private final List<Fence> fences;
+
+    private @Nullable SessionTags tags;
+    private OpenTransactions.@Nullable Entry abortable;
+
+    /** Cancels the running statement. It is set only on a virtual thread, and is also read by a thread that aborts the transaction. */
+    private volatile @Nullable StatementCancellation cancellation;
+
+    SessionWatch(ManagerListener manager, TransactionExecution execution, BoundConnection bound, List<Fence> fences) {
+        this.manager = manager;
+        this.execution = execution;
+        this.bound = bound;
+        this.fences = fences;
+    }
+
+    /**
+     * Watches the session for grants that have just been added to the transaction.
+     *
+     * @param isAroundRun whether the transaction began around the method of a job's run
+     */
+    void watchFenced(List<Grant> grants, boolean isJoined, boolean isAroundRun) {
+        BestEffort.run("watch the session of a transaction", () -> {
+            allowAbort(grants, isJoined);
+            identifySessionInTime(isJoined && !bound.routesLate(), isAroundRun);
+        });
+    }
+
+    /** Timeouts and handovers also interrupt work that is not fenced. Its connection is used only once the application has taken it. */
+    void watchUnfenced() {
+        Runnable prepare = () -> BestEffort.run("watch the session of a transaction", () -> {
+            if (!bound.isLazy()) {
+                prepareCancellation(null);
+            }
+        });
+        Object session = manager.session();
+        DelayedConnection delayed = DelayedConnection.of(session);
+        if (delayed != null) {
+            delayed.afterConnect(bound.holder(), prepare);
+        } else if (session != null || !manager.defersWrites()) {
+            // Another JPA provider does not reveal whether it has its connection.
+            prepare.run();
+        }
+    }
+
+    /** Lets the end of a grant abort this transaction until its completion begins. Spring skips the listeners if a callback fails the commit. */
+    private void allowAbort(List<Grant> grants, boolean isJoined) {
+        if (grants.isEmpty() || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            return;
+        }
+        if (abortable == null) {
+            if (!ManagerListener.isInnermost(execution)) {
+                return;
+            }
+            Connection connection = bound.connection();
+            SessionTags ofSession = tags();
+            abortable = bound.database().abortable(connection, () -> {
+                StatementCancellation prepared = cancellation;
+                return prepared != null
+                        ? prepared.request()
+                        : bound.database().cancelRequest(connection, ofSession, grants.get(0).settings);
+            });
+        }
+        for (Grant grant : grants) {
+            abortable.watch(grant, isJoined);
+        }
+    }
+
+    void forbidAbort() {
+        if (abortable != null) {
+            abortable.release();
+        }
+    }
+
+    void allowAbortAgain() {
+        if (abortable != null) {
+            abortable.resume();
+        }
+    }
+
+    /** Returns why the transaction was aborted, or null if it was not. */
+    @Nullable
+    RuntimeException refusal() {
+        return abortable == null ? null : abortable.refusal();
+    }
+
+    /**
+     * Identifies the database session, so that its statements can be ended from outside. With a lazy proxy this is put off where possible,
+     * because it would take a connection from the pool before the application needs one.
+     */
+    private void identifySessionInTime(boolean isConnected, boolean isAroundRun) {
+        boolean isLazy = bound.isLazy();
+        if (isLazy && !isAroundRun && !bound.database().needsTags() && !VirtualThreads.isCurrent()) {
+            return;
+        }
+        // A job's run under JPA might never be identified later, because the provider's statements can bypass the hook.
+        boolean isRun = fences.stream().anyMatch(fence -> fence.grant().run != null);
+        boolean canWait = isLazy && !isAroundRun && !(isRun && manager.defersWrites());
+        if (!isConnected && (bound.database().routesLate() || canWait)) {
+            bound.hooks().beforeNextStatement(() -> {
+                // Connects first, so that an exhausted pool causes one timeout, and not one per fencing statement.
+                bound.connection().getMetaData();
+                identifySession(null);
+            });
+        } else {
+            identifySession(isConnected || manager.defersWrites() ? null : bound.hooks());
+        }
+    }
+
+    private void identifySession(@Nullable ConnectionHooks ofFirstStatement) {
+        if (!ManagerListener.isInnermost(execution)) {
+            return;
+        }
+        tag();
+        if (VirtualThreads.isCurrent()) {
+            prepareCancellation(fences.get(0).grant().settings);
+        }
+        if (!execution.isReadOnly() && fences.stream().anyMatch(fence -> fence.grant().blocksSuccessor)) {
+            BestEffort.run(
+                    "name a session",
+                    () -> bound.database()
+                            .sessionNames
+                            .add(bound.rows(fences.get(0).grant()), marks(), ofFirstStatement));
+        }
+    }
+
+    private void prepareCancellation(@Nullable FencingSettings settings) {
+        BestEffort.run("prepare the cancellation of a statement", () -> {
+            Runnable request = bound.database().cancelRequest(bound.connection(), tags(), settings);
+            if (request != null) {
+                cancellation = new StatementCancellation(Pools.physical(bound.connection()), request);
+            }
+        });
+    }
+
+    /** Whether a statement is ended on the server if an interrupt closes its socket. */
+    boolean cancelsInterruptedStatement() {
+        return cancellation != null;
+    }
+
+    /** Ends a statement that may still run on the server, because its connection is lost. */
+    void cancelAbandonedStatement(boolean hasRollbackFailed) {
+        StatementCancellation prepared = cancellation;
+        if (prepared != null && (!ConnectionHooks.isOpen(prepared.physical()) || hasRollbackFailed)) {
+            prepared.send();
+        }
+    }
+
+    void tag() {
+        BestEffort.run(
+                "tag a session", () -> tags().add(bound.rows(fences.get(0).grant()), marks()));
+    }
+
+    private SessionTags tags() {
+        if (tags == null) {
+            tags = bound.database().newTags();
+        }
+        return tags;
+    }
+
+    private List<Mark> marks() {
+        return fences.stream().map(Fence::mark).toList();
+    }
+}
