@@ -42,6 +42,7 @@ final class FencedTransaction {
     private RowAddresses addresses = RowAddresses.NONE;
     private boolean hasCompletion;
     private boolean isCommitting;
+    private boolean isRolledBackDirectly;
     private @Nullable RuntimeException reasonForRollback;
 
     /** The grant whose method this transaction surrounds, once the method has returned its result. */
@@ -131,13 +132,21 @@ final class FencedTransaction {
 
     /** Lets the end of a grant or an interrupt end this transaction on the server. */
     private void watchSession(List<Grant> grants, boolean isJoined) {
-        if (!hasCompletion
-                && ManagerListener.isInnermost(execution)
-                && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new Completion());
-            hasCompletion = true;
-        }
+        hasCompletion = hasCompletion || register(new Completion());
         session.watchFenced(grants, isJoined, own != null);
+    }
+
+    /** Returns false if this transaction has no synchronizations. They are suspended while another manager's transaction runs within it. */
+    private boolean register(TransactionSynchronization synchronization) {
+        if (!ManagerListener.isInnermost(execution)) {
+            List<FencedTransaction> open = ManagerListener.open();
+            return ThreadTransactions.registerSuspended(open.get(open.indexOf(this) + 1).execution, synchronization);
+        }
+        boolean isActive = TransactionSynchronizationManager.isSynchronizationActive();
+        if (isActive) {
+            TransactionSynchronizationManager.registerSynchronization(synchronization);
+        }
+        return isActive;
     }
 
     /** Fencing makes Hibernate connect at once, because it would otherwise miss a rollback or a paused holder in {@code doWork}. */
@@ -168,18 +177,29 @@ final class FencedTransaction {
     /**
      * After a {@code TransactionException} from a callback of the application, Spring neither has the fence verified nor rolls back. It then
      * restores auto-commit, which would commit.
+     *
+     * <p>An inner transaction of a manager that is not a bean cannot be seen, and receives this synchronization instead. Its regular commit or
+     * rollback must therefore have no effect here.
      */
     private final class Completion implements TransactionSynchronization, OwnCallback {
 
+        /** Spring skips {@link #beforeCompletion} if a synchronization throws such an exception, but not if a listener does. */
+        private boolean hasPassedSynchronizations;
+
         @Override
         public void beforeCompletion() {
+            hasPassedSynchronizations = true;
             session.forbidAbort();
         }
 
         @Override
         public void afterCompletion(int status) {
             session.forbidAbort();
-            if (!isCommitting && !(isEnding && status == STATUS_ROLLED_BACK)) {
+            boolean hasEnded = status == STATUS_COMMITTED
+                    || (status == STATUS_ROLLED_BACK
+                            && (isEnding || (hasPassedSynchronizations && manager.hasOnlyOwnListeners())));
+            if (!isCommitting && !hasEnded) {
+                isRolledBackDirectly = true;
                 BestEffort.run("roll back a transaction", bound::rollBack);
             }
         }
@@ -326,6 +346,11 @@ final class FencedTransaction {
             return;
         }
         try {
+            if (isRolledBackDirectly) {
+                throw new IllegalStateException("The transaction of the manager '" + manager.name()
+                        + "' was rolled back, because a fenced method ran in a failed inner transaction whose manager is not a bean."
+                        + " Declare that manager as a bean");
+            }
             if (!execution.isReadOnly() && manager.defersWrites() && execution instanceof TransactionStatus status) {
                 // Flushes first, so that no application code or lock wait lies between verification and commit.
                 flush(status);

@@ -130,10 +130,13 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
                 && (jdbc.getClass() == DataSourceTransactionManager.class
                         || jdbc.getClass() == JdbcTransactionManager.class)
                 && TransactionSynchronizationManager.isSynchronizationActive()
-                && Stream.concat(
-                                jdbc.getTransactionExecutionListeners().stream(),
-                                TransactionSynchronizationManager.getSynchronizations().stream())
+                && hasOnlyOwnListeners()
+                && TransactionSynchronizationManager.getSynchronizations().stream()
                         .allMatch(OwnCallback.class::isInstance);
+    }
+
+    boolean hasOnlyOwnListeners() {
+        return listeners().allMatch(OwnCallback.class::isInstance);
     }
 
     @Nullable
