@@ -182,8 +182,7 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
             try {
                 transaction.beforeBegin(Grant.current());
             } catch (RuntimeException refused) {
-                // Spring does not report this failure to the listeners that have already seen the transaction.
-                listeners().takeWhile(other -> other != this).forEach(other -> other.afterBegin(execution, refused));
+                Listeners.reportRefusal((ConfigurableTransactionManager) manager, this, execution, refused);
                 throw refused;
             }
             List<FencedTransaction> open = new ArrayList<>(open());

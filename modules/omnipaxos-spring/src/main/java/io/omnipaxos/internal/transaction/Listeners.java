@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
 /** Adds listeners to the application's transaction managers. */
@@ -36,5 +37,16 @@ public final class Listeners {
             manager.setTransactionExecutionListeners(listeners);
         }
         return added;
+    }
+
+    /** Tells the listeners that have already seen a transaction that a later one refuses its beginning. Spring does not. */
+    public static void reportRefusal(
+            ConfigurableTransactionManager manager,
+            TransactionExecutionListener refusing,
+            TransactionExecution transaction,
+            RuntimeException refusal) {
+        manager.getTransactionExecutionListeners().stream()
+                .takeWhile(listener -> !refusing.equals(listener))
+                .forEach(listener -> listener.afterBegin(transaction, refusal));
     }
 }

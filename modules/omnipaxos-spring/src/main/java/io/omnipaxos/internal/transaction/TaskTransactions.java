@@ -55,10 +55,7 @@ public final class TaskTransactions implements TransactionExecutionListener, Own
                             reactive.getSuspendedResources() != null || CurrentTransaction.isActive())
                     : task.begin(Kind.TRANSACTION);
         } catch (CancellationException cancelled) {
-            // Spring does not report this failure to the listeners that have already seen the transaction.
-            manager.getTransactionExecutionListeners().stream()
-                    .takeWhile(listener -> !equals(listener))
-                    .forEach(listener -> listener.afterBegin(transaction, cancelled));
+            Listeners.reportRefusal(manager, this, transaction, cancelled);
             throw cancelled;
         }
     }
