@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.transactions.Stack.Threads;
@@ -32,19 +33,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The library's callbacks leave the application's transaction as plain Spring would. */
 @Tag("long")
@@ -128,20 +134,82 @@ class PostgresTransactionTests {
     @ValueSource(booleans = {false, true})
     void otherwiseOnlyATenantThatIsSelectedTooLateCausesAWarning(boolean joins) throws SQLException {
         start(Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI);
+
+        Access.TENANT.set(Database.TENANT);
+        assertThat(warningsOf(() -> callFenced(joins, this::insertForTenant))).isEmpty();
+
+        Access.TENANT.remove();
+        DATABASE.server().execute("delete from tenant.booking");
+        assertThat(warningsOf(() -> callFenced(joins, this::insertForTenant)))
+                .singleElement()
+                .asString()
+                .contains("Select the tenant before the transaction");
+    }
+
+    @Test
+    void aFencedCallAfterAVetoedCommitKeepsItsRowsAndNeedsANewTransaction() throws SQLException {
+        start(Access.JDBC_TEMPLATE, Pool.HIKARI);
+        TransactionTemplate separate = new TransactionTemplate(application.client.manager());
+        separate.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
+        Runnable inNewTransaction = () -> separate.executeWithoutResult(status -> guarded.fenced(() -> insert(id + 1)));
+
+        assertThat(warningsOf(() -> vetoCommit(() -> guarded.fenced(() -> insert(id)), inNewTransaction)))
+                .isEmpty();
+        assertThat(warningsOf(() -> vetoCommit(() -> insert(id), () -> guarded.fenced(() -> insert(id + 2)))))
+                .singleElement()
+                .asString()
+                .contains("REQUIRES_NEW");
+
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(1, 2);
+    }
+
+    @Test
+    void aVetoedTransactionDoesNotCommitIfItsRollbackFails() throws SQLException {
+        start(Access.JDBC_TEMPLATE, Pool.HIKARI);
+        @SuppressWarnings("serial")
+        var manager = new DataSourceTransactionManager(application.client.source()) {
+            @Override
+            protected void doRollback(DefaultTransactionStatus status) {
+                throw new TransactionSystemException("The rollback has failed");
+            }
+        };
+        Fencing.listenTo("failing", manager);
+        application.transactions.setTransactionManager(manager);
+
+        vetoCommit(() -> guarded.fenced(() -> insert(id)), () -> {});
+
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).isEmpty();
+    }
+
+    private void vetoCommit(Runnable statements, Runnable afterRollback) {
+        assertThatException()
+                .isThrownBy(() -> application.transactions.executeWithoutResult(status -> {
+                    statements.run();
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void beforeCommit(boolean readOnly) {
+                            throw new IllegalArgumentException("The validation has failed");
+                        }
+
+                        @Override
+                        public void afterCompletion(int outcome) {
+                            afterRollback.run();
+                        }
+                    });
+                }))
+                .satisfies(failure -> assertThat(NestedExceptionUtils.getMostSpecificCause(failure))
+                        .hasMessageMatching("The (validation|rollback) has failed"));
+    }
+
+    private static List<ILoggingEvent> warningsOf(Runnable step) {
         ListAppender<ILoggingEvent> warnings = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger("io.omnipaxos.internal.fencing");
         warnings.start();
         logger.setLevel(Level.WARN);
         logger.addAppender(warnings);
         try {
-            Access.TENANT.set(Database.TENANT);
-            callFenced(joins, this::insertForTenant);
-            assertThat(warnings.list).isEmpty();
-
-            Access.TENANT.remove();
-            DATABASE.server().execute("delete from tenant.booking");
-            callFenced(joins, this::insertForTenant);
-            assertThat(warnings.list).singleElement().asString().contains("Select the tenant before the transaction");
+            step.run();
+            return warnings.list;
         } finally {
             logger.detachAppender(warnings);
             logger.setLevel(null);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -25,6 +26,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.Transactional;
@@ -42,7 +44,8 @@ class TwoManagersTests {
 
     private static Application application;
     private static Bookings bookings;
-    private static PlatformTransactionManager secondBean;
+    private static DataSourceTransactionManager secondBean;
+    private static TransactionException listenerFailure;
 
     private final long id = DATABASE.reserveIds();
 
@@ -51,12 +54,23 @@ class TwoManagersTests {
         Stack stack = new Stack(
                 Work.JOINS_CALLER, Access.JDBC_TEMPLATE, Pool.HIKARI, Threads.PLATFORM, Database.Product.POSTGRESQL);
         secondBean = newManager();
+        secondBean.addListener(new TransactionExecutionListener() {
+            @Override
+            public void beforeCommit(TransactionExecution transaction) {
+                if (listenerFailure != null) {
+                    throw listenerFailure;
+                }
+            }
+        });
         application = new Application(stack, DATABASE, Bookings.class, SecondManager.class);
         bookings = application.bean(Bookings.class);
+        ((ConfigurableTransactionManager) application.client.manager())
+                .addListener(new TransactionExecutionListener() {});
     }
 
     @AfterEach
     void nothingIsLeftBehind() {
+        listenerFailure = null;
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
         assertThat(application.hasReturnedAllConnections()).isTrue();
     }
@@ -98,29 +112,49 @@ class TwoManagersTests {
     @ParameterizedTest
     @MethodSource("failuresWithoutRollback")
     void aListenerThatFailsBeforeTheVerificationCommitsNothing(TransactionException failure) throws SQLException {
-        var manager = (ConfigurableTransactionManager) application.client.manager();
-        var listeners = manager.getTransactionExecutionListeners();
-        TransactionExecutionListener failing = new TransactionExecutionListener() {
-            @Override
-            public void beforeCommit(TransactionExecution transaction) {
-                throw failure;
-            }
-        };
-        manager.setTransactionExecutionListeners(
-                Stream.concat(Stream.of(failing), listeners.stream()).toList());
-        try {
-            assertThatException()
-                    .isThrownBy(() -> bookings.inTransaction(() -> book(secondBean, false)))
-                    .isSameAs(failure);
-        } finally {
-            manager.setTransactionExecutionListeners(listeners);
-        }
+        listenerFailure = failure;
+        JdbcTemplate jdbc = new JdbcTemplate(secondBean.getDataSource());
 
-        assertThat(DATABASE.committed(Database.DEFAULT, id)).isEmpty();
+        assertThatException()
+                .isThrownBy(() -> new TransactionTemplate(secondBean)
+                        .executeWithoutResult(
+                                status -> bookings.fenced(() -> jdbc.update("insert into booking values (?)", id))))
+                .isSameAs(failure);
+
+        assertThat(DATABASE.committed(Database.TENANT, id)).isEmpty();
     }
 
     @Test
-    void theOuterTransactionIsRefusedAfterAFailedCommitOfAManagerThatIsNoBean() throws SQLException {
+    void anInnerManagerWithoutSynchronizationLeavesTheOuterTransactionWhole() throws SQLException {
+        DataSourceTransactionManager inner = newManager();
+        inner.setTransactionSynchronization(DataSourceTransactionManager.SYNCHRONIZATION_NEVER);
+
+        bookings.inTransaction(() -> book(inner, false));
+
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aCommitThatTheInnerDatabaseRefusesLeavesTheOuterTransactionWhole() throws SQLException {
+        DataSourceTransactionManager inner = newManager();
+        Runnable violation = () -> new JdbcTemplate(inner.getDataSource())
+                .execute(
+                        "create temporary table item (id int unique initially deferred); insert into item values (1), (1)");
+
+        bookings.inTransaction(() -> {
+            insert(id);
+            assertThatException()
+                    .isThrownBy(() ->
+                            new TransactionTemplate(inner).executeWithoutResult(status -> bookings.fenced(violation)))
+                    .isInstanceOf(TransactionSystemException.class);
+            insert(id + 1);
+        });
+
+        assertThat(DATABASE.committed(Database.DEFAULT, id)).containsExactly(0, 1);
+    }
+
+    @Test
+    void theOuterTransactionIsRefusedAfterAFailedCallbackOfAManagerThatIsNoBean() throws SQLException {
         TransactionException failure = new TransactionTimedOutException("The deadline has passed");
         TransactionTemplate inner = new TransactionTemplate(newManager());
         Runnable statements = () -> {
@@ -134,7 +168,7 @@ class TwoManagersTests {
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> bookings.inTransaction(statements))
-                .withMessageContaining("Declare that manager as a bean");
+                .withMessageContaining("Declare its manager as a bean");
 
         assertThat(DATABASE.committed(Database.DEFAULT, id)).isEmpty();
     }
@@ -170,7 +204,7 @@ class TwoManagersTests {
         application.client.insert().accept(row);
     }
 
-    private static PlatformTransactionManager newManager() {
+    private static DataSourceTransactionManager newManager() {
         return new DataSourceTransactionManager(new DriverManagerDataSource(DATABASE.url(Database.TENANT, true)));
     }
 

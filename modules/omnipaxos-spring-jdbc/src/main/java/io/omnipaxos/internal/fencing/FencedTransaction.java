@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.concurrent.VirtualThreads;
+import io.omnipaxos.internal.fencing.CommitGuard.Phase;
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.fencing.FencedDatabase.Fence;
 import io.omnipaxos.internal.fencing.FencedDatabase.UnsupportedException;
@@ -10,7 +11,6 @@ import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.slots.HeldSlot;
-import io.omnipaxos.internal.transaction.OwnCallback;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
@@ -37,12 +37,11 @@ final class FencedTransaction {
     private final List<Fence> fences = new ArrayList<>();
     private final BoundConnection bound;
     private final SessionWatch session;
+    private final CommitGuard guard;
 
     private @Nullable OwnTransaction own;
     private RowAddresses addresses = RowAddresses.NONE;
-    private boolean hasCompletion;
-    private boolean isCommitting;
-    private boolean isRolledBackDirectly;
+    private boolean isGuarded;
     private @Nullable RuntimeException reasonForRollback;
 
     /** The grant whose method this transaction surrounds, once the method has returned its result. */
@@ -59,6 +58,7 @@ final class FencedTransaction {
         this.execution = execution;
         this.bound = new BoundConnection(manager);
         this.session = new SessionWatch(manager, execution, bound, fences);
+        this.guard = new CommitGuard(bound, session);
     }
 
     boolean is(TransactionExecution other) {
@@ -132,7 +132,7 @@ final class FencedTransaction {
 
     /** Lets the end of a grant or an interrupt end this transaction on the server. */
     private void watchSession(List<Grant> grants, boolean isJoined) {
-        hasCompletion = hasCompletion || register(new Completion());
+        isGuarded = isGuarded || register(guard);
         session.watchFenced(grants, isJoined, own != null);
     }
 
@@ -172,42 +172,6 @@ final class FencedTransaction {
 
     boolean cancelsInterruptedStatement() {
         return session.cancelsInterruptedStatement();
-    }
-
-    /**
-     * After a {@code TransactionException} from a callback of the application, Spring neither has the fence verified nor rolls back. It then
-     * restores auto-commit, which would commit.
-     *
-     * <p>An inner transaction of a manager that is not a bean cannot be seen, and receives this synchronization instead. Its regular commit or
-     * rollback must therefore have no effect here.
-     */
-    private final class Completion implements TransactionSynchronization, OwnCallback {
-
-        /** Spring skips {@link #beforeCompletion} if a synchronization throws such an exception, but not if a listener does. */
-        private boolean hasPassedSynchronizations;
-
-        @Override
-        public void beforeCompletion() {
-            hasPassedSynchronizations = true;
-            session.forbidAbort();
-        }
-
-        @Override
-        public void afterCompletion(int status) {
-            session.forbidAbort();
-            boolean hasEnded = status == STATUS_COMMITTED
-                    || (status == STATUS_ROLLED_BACK
-                            && (isEnding || (hasPassedSynchronizations && manager.hasOnlyOwnListeners())));
-            if (!isCommitting && !hasEnded) {
-                isRolledBackDirectly = true;
-                BestEffort.run("roll back a transaction", bound::rollBack);
-            }
-        }
-
-        @Override
-        public int getOrder() {
-            return HIGHEST_PRECEDENCE;
-        }
     }
 
     /** Adds a grant to a transaction that was running before the grant's method was called. */
@@ -332,13 +296,19 @@ final class FencedTransaction {
         reasonForRollback = reason;
     }
 
+    void commitAnnounced() {
+        guard.enter(Phase.COMMIT_ANNOUNCED);
+    }
+
     void beforeRollback() {
+        guard.enter(Phase.ENDING);
         session.forbidAbort();
         bound.removeHooks();
         isEnding = true;
     }
 
     void beforeCommit() {
+        guard.enter(Phase.ENDING);
         session.forbidAbort();
         bound.removeHooks();
         if (fences.isEmpty() || manager.rollsBackInsteadOfCommit(execution)) {
@@ -346,11 +316,7 @@ final class FencedTransaction {
             return;
         }
         try {
-            if (isRolledBackDirectly) {
-                throw new IllegalStateException("The transaction of the manager '" + manager.name()
-                        + "' was rolled back, because a fenced method ran in a failed inner transaction whose manager is not a bean."
-                        + " Declare that manager as a bean");
-            }
+            guard.requireNotRolledBack();
             if (!execution.isReadOnly() && manager.defersWrites() && execution instanceof TransactionStatus status) {
                 // Flushes first, so that no application code or lock wait lies between verification and commit.
                 flush(status);
@@ -373,7 +339,7 @@ final class FencedTransaction {
         } catch (SQLException failure) {
             throw translate(failure);
         }
-        isCommitting = true;
+        guard.enter(Phase.VERIFIED);
     }
 
     /** Flushes the application's deferred writes. They may wait for locks, so the transaction can be aborted meanwhile. */
@@ -472,6 +438,14 @@ final class FencedTransaction {
         session.forbidAbort();
         // Spring does not announce the rollback after a synchronization has failed the commit.
         bound.removeHooks();
+        if (isOfRollback && !isEnding && !fences.isEmpty()) {
+            if (failure != null) {
+                guard.rollBack();
+            } else if (!guard.hasSeenRollback()) {
+                manager.warnOfCallAfterRollback();
+            }
+        }
+        boolean isCommitting = guard.isVerified();
         if (committed && freed != null) {
             freed.freed();
         }

@@ -44,6 +44,19 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
     private final SingletonSupplier<@Nullable FencedDatabase> database;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final AtomicBoolean hasWarnedOfTenant = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfRollback = new AtomicBoolean();
+
+    /** Precedes the application's listeners, which can fail a commit before the verification. */
+    private static final class First implements TransactionExecutionListener, OwnCallback {
+
+        @Override
+        public void beforeCommit(TransactionExecution execution) {
+            FencedTransaction transaction = find(execution);
+            if (transaction != null) {
+                transaction.commitAnnounced();
+            }
+        }
+    }
 
     private ManagerListener(String name, PlatformTransactionManager manager) {
         this.name = name;
@@ -53,12 +66,26 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
 
     /** Returns the listener of a bean, and adds it if necessary. Returns null if the bean is no manager that accepts one. */
     static @Nullable ManagerListener of(String name, Object bean) {
-        return Listeners.ensure(
+        ManagerListener listener = Listeners.ensure(
                 bean,
                 ManagerListener.class,
                 manager -> manager instanceof PlatformTransactionManager platform
                         ? new ManagerListener(name, platform)
                         : null);
+        if (listener != null) {
+            listener.precedeApplicationListeners();
+        }
+        return listener;
+    }
+
+    private void precedeApplicationListeners() {
+        if (!listeners()
+                .takeWhile(other -> other != this && !(other instanceof First))
+                .allMatch(OwnCallback.class::isInstance)) {
+            List<TransactionExecutionListener> all = new ArrayList<>(listeners().toList());
+            all.add(0, new First());
+            ((ConfigurableTransactionManager) manager).setTransactionExecutionListeners(all);
+        }
     }
 
     /** The managers for JPA and Hibernate have the same getter, but no common type. */
@@ -130,13 +157,8 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
                 && (jdbc.getClass() == DataSourceTransactionManager.class
                         || jdbc.getClass() == JdbcTransactionManager.class)
                 && TransactionSynchronizationManager.isSynchronizationActive()
-                && hasOnlyOwnListeners()
-                && TransactionSynchronizationManager.getSynchronizations().stream()
+                && Stream.concat(listeners(), TransactionSynchronizationManager.getSynchronizations().stream())
                         .allMatch(OwnCallback.class::isInstance);
-    }
-
-    boolean hasOnlyOwnListeners() {
-        return listeners().allMatch(OwnCallback.class::isInstance);
     }
 
     @Nullable
@@ -162,6 +184,16 @@ final class ManagerListener implements TransactionExecutionListener, OwnCallback
                             + " JPA transaction manager on a supported database, or pass the fencing token to the resource yourself",
                     name,
                     Sentences.clause(reason));
+        }
+    }
+
+    void warnOfCallAfterRollback() {
+        if (hasWarnedOfRollback.compareAndSet(false, true)) {
+            LOGGER.warn(
+                    "A callback has failed the commit of a transaction of the manager '{}'. If a fenced method was called after that rollback,"
+                            + " as from a @TransactionalEventListener, its writes were not fenced."
+                            + " Give it @Transactional(propagation = REQUIRES_NEW)",
+                    name);
         }
     }
 
