@@ -171,9 +171,14 @@ public final class NodeDirectory {
         return profile != null && profile.lastChoice();
     }
 
-    /** Returns whether any other member has announced itself, and not as the last choice. */
+    /**
+     * Returns whether any other member has announced itself, and not as the last choice. That is assumed until the first announcement,
+     * which can arrive after a starting node has applied for its names.
+     */
     public synchronized boolean hasEligiblePeer() {
-        return members.stream().anyMatch(pid -> pid != ownPid && entry(pid).profile != null && !isLastChoice(pid));
+        return members.stream()
+                .anyMatch(pid ->
+                        pid != ownPid && (others.isEmpty() || (entry(pid).profile != null && !isLastChoice(pid))));
     }
 
     /**

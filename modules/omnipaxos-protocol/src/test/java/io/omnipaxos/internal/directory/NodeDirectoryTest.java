@@ -30,6 +30,23 @@ class NodeDirectoryTest {
     }
 
     @Test
+    void peersCountAsEligibleUntilOneHasAnnouncedItself() {
+        directory.setMembers(List.of(1L));
+        assertThat(directory.hasEligiblePeer()).as("alone").isFalse();
+
+        directory.setMembers(List.of(1L, 2L, 3L));
+        assertThat(directory.hasEligiblePeer()).as("before any announcement").isTrue();
+
+        announce(2, new NodeProfile("orders-1", "", 7, 0, true, null));
+        assertThat(directory.hasEligiblePeer())
+                .as("one is starting, and one is down")
+                .isFalse();
+
+        announce(3, new NodeProfile("orders-2", "", 7, 0));
+        assertThat(directory.hasEligiblePeer()).as("one is ready").isTrue();
+    }
+
+    @Test
     void stepOfTheWallClockDoesNotChangeTheUptime() {
         wall -= 500_000;
 
