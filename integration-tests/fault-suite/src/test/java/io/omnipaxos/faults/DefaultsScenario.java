@@ -195,7 +195,10 @@ final class DefaultsScenario {
     private List<Loss> losses(List<Node> bystanders, Instant struck) {
         History history = run.history().read();
         // A readmission or a failback waits for the runs, and then ends the leader task as any handover does.
-        Instant endOfRuns = tables.lastWrite(new ShopJob(Work.MAIL, Guard.UNNAMED));
+        // It does not wait for the run that a former leader continues after its pause.
+        Instant endOfRuns = tables.lastWrite(
+                new ShopJob(Work.MAIL, Guard.UNNAMED),
+                bystanders.stream().map(Node::source).toList());
         List<Loss> losses = new ArrayList<>();
         for (Node node : bystanders) {
             for (Activity activity : Activity.values()) {

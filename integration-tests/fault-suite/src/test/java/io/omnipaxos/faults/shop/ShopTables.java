@@ -78,11 +78,13 @@ public final class ShopTables {
         return Optional.ofNullable(first).map(Instant::ofEpochMilli);
     }
 
-    /** Returns when the last item of a job was written. */
-    public Instant lastWrite(ShopJob job) {
+    /** Returns when one of these processes last wrote an item of a job, or else when any process did. */
+    public Instant lastWrite(ShopJob job, List<String> sources) {
         return Instant.ofEpochMilli(jdbc.queryForObject(
-                "SELECT MAX(written) FROM shop_item JOIN shop_effect ON item = id WHERE job = ?",
+                "SELECT COALESCE(MAX(written) FILTER (WHERE source = ANY (string_to_array(?, ' '))), MAX(written))"
+                        + " FROM shop_item JOIN shop_effect ON item = id WHERE job = ?",
                 Long.class,
+                String.join(" ", sources),
                 job.toString()));
     }
 
