@@ -389,6 +389,8 @@ final class Names {
     }
 
     private void reconcile(Attachment current) {
+        // A node can learn of its peers and open its session between two ticks.
+        assess();
         if (member != candidacies.isMember()) {
             member = !member;
             forEach(leadership -> changed.put(leadership.name, leadership));

@@ -3,15 +3,22 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.apply.Services;
+import io.omnipaxos.coordination.CoordinationSettings;
+import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.directory.NodeInfo;
+import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.internal.runtime.NamedHost;
+import io.omnipaxos.internal.tenure.Eligibility;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("component")
 class DatabaseProfilesTest {
@@ -67,6 +74,39 @@ class DatabaseProfilesTest {
         assertThat(last.members()).extracting(NodeInfo::pid).containsExactly(1L, 3L);
         assertThat(last.label(2)).isEqualTo("2 (заказы-1)");
         assertThat(cluster.violations).isEmpty();
+    }
+
+    /** The delay moves the replica's first moments through the polls and ticks of the holder. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50, 100, 150, 200, 250, 300, 350, 400, 450})
+    void preferredReplicaTakesItsNameOnlyOnceItIsReady(int delayMillis) {
+        List<Coordinator> coordinators = new ArrayList<>();
+        cluster.services = replica -> {
+            Coordinator coordinator = new Coordinator(CoordinationSettings.DEFAULTS);
+            coordinator.leaderships().get("feed");
+            coordinators.add(coordinator);
+            return new Services(replica, List.of(coordinator), null);
+        };
+        start("ready", 0);
+        cluster.time.pass(10 * SECOND + delayMillis * 1_000_000L);
+
+        Eligibility starting =
+                ClusterLeadership.of(start("starting", 0).node.leadership()).eligibility();
+        starting.watchApplication(new Eligibility.Application() {
+            @Override
+            public boolean isStarting() {
+                return true;
+            }
+        });
+        Coordinator preferred = coordinators.get(1);
+        preferred.prefer("feed");
+        preferred.stand();
+        cluster.time.pass(10 * SECOND);
+        assertThat(preferred.leaderships().get("feed").isLeader()).isFalse();
+
+        starting.watchApplication(Eligibility.Application.READY);
+        cluster.time.pass(10 * SECOND);
+        assertThat(preferred.leaderships().get("feed").isLeader()).isTrue();
     }
 
     private Instance start(String name, long skewMillis) {
