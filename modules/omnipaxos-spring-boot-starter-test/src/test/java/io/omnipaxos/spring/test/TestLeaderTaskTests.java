@@ -44,6 +44,7 @@ class TestLeaderTaskTests {
         script.calls.clear();
         script.checkpoint = () -> {};
         script.unit = null;
+        script.checksInterrupt = false;
         script.cleanup = CompletableFuture.completedFuture(null);
     }
 
@@ -102,6 +103,8 @@ class TestLeaderTaskTests {
     @Tag("long")
     @ExtendWith(OutputCaptureExtension.class)
     void aUnitThatDelaysAHandoverCausesAWarningThatAdvisesAName(CapturedOutput output) {
+        // Otherwise the first unit may contain the whole loop, and is interrupted after three seconds.
+        script.checksInterrupt = true;
         script.unit = new CompletableFuture<>();
         leadership.elect();
         await().until(() -> script.calls.contains("unit began"));
@@ -148,9 +151,13 @@ class TestLeaderTaskTests {
         volatile CompletableFuture<Void> cleanup;
         volatile Runnable checkpoint;
         volatile CompletableFuture<Void> unit;
+        volatile boolean checksInterrupt;
 
         void run(Leadership leadership) {
             calls.add("runs " + leadership.fencingToken());
+            if (checksInterrupt && Thread.currentThread().isInterrupted()) {
+                return;
+            }
             if (unit != null) {
                 leadership.run(token -> {
                     calls.add("unit began");
