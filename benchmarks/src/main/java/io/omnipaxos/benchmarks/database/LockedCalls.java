@@ -34,9 +34,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * the kinds of lock take turns in rounds.
  *
  * <p>Times are taken at {@code -Drate=100} calls a second, which arrive at random and each have a new key. They count from when a
- * call was due. The peak rate has two callers per replica, and at least 16; the rate on one key has one per replica. A commit is a
- * transaction that has written, including the renewals of sessions. {@code -Dkinds=SHEDLOCK,FENCED} selects kinds, and
- * {@code -Dmode=embedded} runs the replicas as peers, with their storage below {@code target}.
+ * call was due. The rate on different keys is measured with two and with eight callers per replica, and that on one key with one. A
+ * commit is a transaction that has written, including the renewals of sessions. {@code -Dkinds=SHEDLOCK,FENCED} selects kinds,
+ * and {@code -Dmode=embedded} runs the replicas as peers, with their storage below {@code target}.
  */
 final class LockedCalls {
 
@@ -55,7 +55,8 @@ final class LockedCalls {
     private static final class Figures {
         final List<Double> millis = new ArrayList<>();
         final List<Double> medians = new ArrayList<>();
-        final List<Double> peaks = new ArrayList<>();
+        final List<Double> twoCallers = new ArrayList<>();
+        final List<Double> eightCallers = new ArrayList<>();
         final List<Double> oneKey = new ArrayList<>();
         long commits;
     }
@@ -119,10 +120,9 @@ final class LockedCalls {
     }
 
     private void measure() {
-        int callers = Math.max(16, 2 * replicas.size());
         Map<Kind, Figures> results = new EnumMap<>(Kind.class);
         for (Kind kind : KINDS) {
-            double unusedWarmUp = rate(kind, callers, false, WARM_UP_SECONDS);
+            double unusedWarmUp = rate(kind, 8 * replicas.size(), false, WARM_UP_SECONDS);
             results.put(kind, new Figures());
         }
         for (int round = 0; round < ROUNDS; round++) {
@@ -132,28 +132,31 @@ final class LockedCalls {
                 figures.millis.addAll(times);
                 figures.medians.add(at(times, 0.5));
                 figures.commits += commits() - before - 1;
-                figures.peaks.add(rate(kind, callers, false, SECONDS));
+                figures.twoCallers.add(rate(kind, 2 * replicas.size(), false, SECONDS));
+                figures.eightCallers.add(rate(kind, 8 * replicas.size(), false, SECONDS));
                 figures.oneKey.add(rate(kind, replicas.size(), true, SECONDS));
             });
         }
         System.out.printf(
-                "%n| %d replicas | median ms | p99 ms | commits per call | peak calls a second | on one key |%n|---|---|---|---|---|---|%n",
+                "%n| %d replicas | median ms | p99 ms | commits per call | calls a second, 2 callers each | 8 callers each | on one key |%n|---|---|---|---|---|---|---|%n",
                 replicas.size());
         results.forEach((kind, figures) -> System.out.printf(
-                "| %s | %.1f | %.1f | %.2f | %.0f | %.0f |%n",
+                "| %s | %.1f | %.1f | %.2f | %.0f | %.0f | %.0f |%n",
                 kind.title,
                 at(figures.millis, 0.5),
                 at(figures.millis, 0.99),
                 figures.commits / (double) figures.millis.size(),
-                at(figures.peaks, 0.5),
+                at(figures.twoCallers, 0.5),
+                at(figures.eightCallers, 0.5),
                 at(figures.oneKey, 0.5)));
         Figures ours = results.get(Kind.FENCED);
         Figures theirs = results.get(Kind.SHEDLOCK);
         if (ours != null && theirs != null) {
             System.out.printf(
-                    "| fenced against ShedLock: median (range) of the rounds | %s | | | %s | %s |%n",
+                    "| fenced against ShedLock: median (range) of the rounds | %s | | | %s | %s | %s |%n",
                     ratio(ours.medians, theirs.medians),
-                    ratio(ours.peaks, theirs.peaks),
+                    ratio(ours.twoCallers, theirs.twoCallers),
+                    ratio(ours.eightCallers, theirs.eightCallers),
                     ratio(ours.oneKey, theirs.oneKey));
         }
     }
