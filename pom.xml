@@ -86,6 +86,7 @@
         <curator.version>5.9.0</curator.version>
         <shedlock.version>7.6.0</shedlock.version>
         <spring-cloud-kubernetes.version>3.3.0</spring-cloud-kubernetes.version>
+        <undertow.version>2.3.24.Final</undertow.version>
         <wiremock.version>3.13.2</wiremock.version>
 
         <errorprone.version>2.42.0</errorprone.version>
@@ -271,6 +272,11 @@
                 <groupId>net.javacrumbs.shedlock</groupId>
                 <artifactId>shedlock-provider-jdbc-template</artifactId>
                 <version>${shedlock.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.undertow</groupId>
+                <artifactId>undertow-servlet</artifactId>
+                <version>${undertow.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.springframework.cloud</groupId>

@@ -23,6 +23,9 @@ final class OmniPaxosMember implements Member {
 
     private static final String SECRET = "for-benchmarks-only-7Qm2xK9vTz4LpW8c";
 
+    /** Set with {@code -Djava-options=-Ddedicated-port=true}. */
+    private static final boolean DEDICATED_PORT = Boolean.getBoolean("dedicated-port");
+
     private final ConfigurableApplicationContext context;
     private final Leadership leadership;
     private final ReplicatedLog log;
@@ -65,13 +68,17 @@ final class OmniPaxosMember implements Member {
     OmniPaxosMember(MemberSettings settings) {
         List<String> arguments = new ArrayList<>(List.of(
                 "--server.address=127.0.0.1",
-                "--server.port=" + settings.port(),
+                "--server.port=" + (DEDICATED_PORT ? 0 : settings.port()),
                 "--omnipaxos.pid=" + (settings.place() + 1),
                 "--omnipaxos.storage.type=" + (settings.durable() ? "file" : "memory"),
                 "--omnipaxos.transport.shared-secret=" + SECRET,
                 "--logging.file.name=" + settings.directory() + ".log",
                 "--logging.threshold.console=WARN",
                 "--spring.main.banner-mode=off"));
+        if (DEDICATED_PORT) {
+            arguments.add("--omnipaxos.transport.address=127.0.0.1");
+            arguments.add("--omnipaxos.transport.port=" + settings.port());
+        }
         if (settings.durable()) {
             arguments.add("--omnipaxos.storage.directory=" + settings.directory());
         }

@@ -17,6 +17,7 @@ import io.omnipaxos.http.server.PeerEndpoint;
 import io.omnipaxos.http.settings.HttpTransportSettings;
 import io.omnipaxos.http.support.DaemonThreads;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.stream.ReversedStreams;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.spring.http.HostLookup;
 import io.omnipaxos.transport.MessageCounts;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * a node that is no member leaves with the answer to a request of that node.
  *
  * <p>Received messages come through {@link #endpoint()}, which a {@code PeerFilter} or a {@code PeerServer} serves,
- * and with the answers to this node's own requests. One instance serves one start of a node: it is started once and
+ * with the answers to this node's own requests, and on {@linkplain #disableReversedStreams reversed streams}. One instance serves one start of a node: it is started once and
  * closed once, and is a new one to its peers each time. Safe for use by any thread.
  */
 public final class HttpTransport implements Transport {
@@ -74,6 +75,7 @@ public final class HttpTransport implements Transport {
     private volatile @Nullable Receiver receiver;
     private boolean started;
     private boolean closed;
+    private boolean streamsDisabled;
 
     /**
      * Makes a transport that is not running yet and knows of no members.
@@ -116,6 +118,15 @@ public final class HttpTransport implements Transport {
     /** What peers post to. Answers 503 while this transport is not running. */
     public PeerEndpoint endpoint() {
         return endpoint;
+    }
+
+    /**
+     * Keeps this node on requests and responses. By default, two members that reach each other without a proxy each receive on
+     * a connection that they opened themselves, so that their messages need no thread of a web server.
+     */
+    public synchronized void disableReversedStreams() {
+        streamsDisabled = true;
+        peers.values().forEach(peer -> peer.streams.disable());
     }
 
     @Override
@@ -171,6 +182,9 @@ public final class HttpTransport implements Transport {
 
     private void add(Peer peer) {
         long pid = peer.link.peer();
+        if (streamsDisabled) {
+            peer.streams.disable();
+        }
         peers.put(pid, peer);
         strangers.remove(pid).forEach(peer.link::offer);
         if (started) {
@@ -184,6 +198,7 @@ public final class HttpTransport implements Transport {
     }
 
     private void retire(Peer peer) {
+        peer.streams.closeAll();
         if (!started) {
             remove(peer);
         } else if (peer.retirement == null) {
@@ -211,6 +226,9 @@ public final class HttpTransport implements Transport {
             } else {
                 peer.link.offer(envelope);
             }
+        }
+        for (Peer peer : peers.values()) {
+            peer.streams.flush();
         }
     }
 
@@ -304,6 +322,7 @@ public final class HttpTransport implements Transport {
     private final class Peer {
 
         private final PeerLink link;
+        private final ReversedStreams streams;
         private final HeardUrl url;
         private final List<Thread> threads = new ArrayList<>();
         private final List<PeerClient> clients = new ArrayList<>();
@@ -315,6 +334,7 @@ public final class HttpTransport implements Transport {
         private Peer(long pid, @Nullable String address) {
             link = new PeerLink(
                     settings, pid, () -> NodeDirectory.of(receiver).label(pid), System::nanoTime, counters, watch);
+            streams = ReversedStreams.Owner.streamsOf(link);
             url = new HeardUrl(settings.pid(), pid);
             configuredAddress = address;
         }
@@ -371,7 +391,13 @@ public final class HttpTransport implements Transport {
         }
     }
 
-    private final class Inbound implements PeerEndpoint.Inbound {
+    private final class Inbound implements PeerEndpoint.Inbound, ReversedStreams.Lookup {
+
+        @Override
+        public @Nullable ReversedStreams streams(long pid) {
+            Peer peer = peers.get(pid);
+            return peer != null && isMember(pid) ? peer.streams : null;
+        }
 
         @Override
         public boolean isRunning() {

@@ -67,6 +67,7 @@ class DatabaseConfiguration {
             "transport.request-timeout",
             "transport.port",
             "transport.address",
+            "transport.reversed-streams",
             "transport.shared-secret",
             "transport.shared-secret-previous",
             "recovery.survivor");

@@ -664,7 +664,7 @@ public record OmniPaxosProperties(
      * @param requestTimeout How long to wait for the response of a peer.
      * @param maxMessageSize Maximum size of a batch of messages to one peer, from 4KB to less than 2GB. Must be the same on all nodes.
      * @param port Dedicated port for peer requests, or 0 for a free one. Required without a servlet web server. Defaults to the
-     *     application's port, where load may delay heartbeats.
+     *     application's port.
      * @param address Network address to which the dedicated peer port binds. Defaults to all addresses.
      * @param sharedSecret Shared secret that signs the messages between peers, with at least 32 random characters. Whitespace is
      *     significant. This or an SSL bundle is required as soon as a peer is on another host.
@@ -672,6 +672,8 @@ public record OmniPaxosProperties(
      *     Defaults to none.
      * @param sslBundle Name of the SSL bundle for mutual TLS between peers. Without a shared secret, it authenticates the peers, and all
      *     their URLs must use https. Defaults to none.
+     * @param reversedStreams Whether peers receive on connections that they open themselves, so that their messages need no request
+     *     threads. Otherwise, this node exchanges requests and responses with all peers.
      */
     public record Transport(
             @DefaultValue("/omnipaxos") String path,
@@ -682,7 +684,8 @@ public record OmniPaxosProperties(
             @Nullable InetAddress address,
             @Nullable String sharedSecret,
             @Nullable String sharedSecretPrevious,
-            @Nullable String sslBundle) {
+            @Nullable String sslBundle,
+            @DefaultValue("true") boolean reversedStreams) {
 
         /** Treats an empty secret as not set, regardless of how the properties are bound. */
         @ConstructorBinding
@@ -690,6 +693,30 @@ public record OmniPaxosProperties(
             sharedSecret = StringUtils.hasText(sharedSecret) ? sharedSecret : null;
             sharedSecretPrevious = StringUtils.hasText(sharedSecretPrevious) ? sharedSecretPrevious : null;
             sslBundle = StringUtils.hasText(sslBundle) ? sslBundle : null;
+        }
+
+        /** Creates the properties with reversed streams. */
+        public Transport(
+                String path,
+                Duration connectTimeout,
+                Duration requestTimeout,
+                DataSize maxMessageSize,
+                @Nullable Integer port,
+                @Nullable InetAddress address,
+                @Nullable String sharedSecret,
+                @Nullable String sharedSecretPrevious,
+                @Nullable String sslBundle) {
+            this(
+                    path,
+                    connectTimeout,
+                    requestTimeout,
+                    maxMessageSize,
+                    port,
+                    address,
+                    sharedSecret,
+                    sharedSecretPrevious,
+                    sslBundle,
+                    true);
         }
 
         /** Creates the properties without a bind address. */

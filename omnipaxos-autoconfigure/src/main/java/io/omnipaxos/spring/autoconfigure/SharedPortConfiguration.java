@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.servlet.StreamHandler;
 import io.omnipaxos.internal.tls.SharedPortCertificates;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
@@ -33,7 +34,9 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnClass(FilterRegistrationBean.class)
 @Conditional(PropertyCondition.NoPortForPeers.class)
 @ConditionalOnBean(HttpTransportFactory.class)
-@RegisterReflection(classes = FrameHandler.class, memberCategories = MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS)
+@RegisterReflection(
+        classes = {FrameHandler.class, StreamHandler.class},
+        memberCategories = MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS)
 class SharedPortConfiguration {
 
     @Bean

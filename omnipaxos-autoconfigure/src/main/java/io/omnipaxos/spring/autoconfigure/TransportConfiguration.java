@@ -61,10 +61,16 @@ class TransportConfiguration {
             HttpTransportSettings omniPaxosHttpTransportSettings,
             OmniPaxosConnectionDetails omniPaxosConnectionDetails) {
         return new HttpTransportFactory(
-                () -> new HttpTransport(
-                        omniPaxosHttpTransportSettings,
-                        pid -> omniPaxosDerivedSettings.peerUrl(pid, omniPaxosConnectionDetails.url(pid)),
-                        omniPaxosDerivedSettings.ownAdvertisedUrl()),
+                () -> {
+                    HttpTransport transport = new HttpTransport(
+                            omniPaxosHttpTransportSettings,
+                            pid -> omniPaxosDerivedSettings.peerUrl(pid, omniPaxosConnectionDetails.url(pid)),
+                            omniPaxosDerivedSettings.ownAdvertisedUrl());
+                    if (!omniPaxosDerivedSettings.properties().transport().reversedStreams()) {
+                        transport.disableReversedStreams();
+                    }
+                    return transport;
+                },
                 omniPaxosDerivedSettings.properties().transport().port(),
                 omniPaxosDerivedSettings.properties().transport().address());
     }

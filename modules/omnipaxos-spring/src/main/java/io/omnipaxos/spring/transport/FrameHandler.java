@@ -2,6 +2,7 @@ package io.omnipaxos.spring.transport;
 
 import io.omnipaxos.http.server.FrameConnections;
 import io.omnipaxos.http.server.FrameExchange;
+import io.omnipaxos.internal.servlet.StreamHandler;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.WriteListener;
@@ -41,22 +42,10 @@ public final class FrameHandler implements HttpUpgradeHandler {
 
     @Override
     public void init(WebConnection connection) {
-        liftTimeout();
+        StreamHandler.liftTimeout(request);
+        request = null;
         requests = new Requests(connection, Objects.requireNonNull(exchange));
         requests.begin();
-    }
-
-    /** Jetty treats the connection as a request without an answer, and would end it after half a minute. */
-    private void liftTimeout() {
-        try {
-            if (request != null && request.isAsyncStarted()) {
-                request.getAsyncContext().setTimeout(0);
-            }
-        } catch (IllegalStateException over) {
-            logger.trace("The request that upgraded a connection has ended", over);
-        } finally {
-            request = null;
-        }
     }
 
     @Override

@@ -52,6 +52,10 @@ public final class HttpTransport implements Transport {
         delegate.send(envelopes);
     }
 
+    public void disableReversedStreams() {
+        delegate.disableReversedStreams();
+    }
+
     public void ask() {
         delegate.ask();
     }

@@ -5,6 +5,8 @@ import io.omnipaxos.http.protocol.Problem;
 import io.omnipaxos.http.server.FrameExchange;
 import io.omnipaxos.http.server.PeerAnswer;
 import io.omnipaxos.http.server.PeerRequest;
+import io.omnipaxos.internal.servlet.StreamHandler;
+import io.omnipaxos.internal.stream.ReversedStreams;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -129,7 +131,11 @@ public final class PeerFilter implements Filter {
         response.setStatus(answer.status());
         answer.headers().forEach(response::setHeader);
         try {
-            request.upgrade(FrameHandler.class).serve(peer, request);
+            if (ReversedStreams.PROTOCOL.equals(answer.headers().get("Upgrade"))) {
+                request.upgrade(StreamHandler.class).serve(peer, request);
+            } else {
+                request.upgrade(FrameHandler.class).serve(peer, request);
+            }
         } catch (ServletException | RuntimeException impossible) {
             logger.debug("This web server does not support connection upgrades", impossible);
             response.reset();

@@ -19,6 +19,10 @@
  *       it is that of the response that offered the upgrade.
  *   <li>The body (4-byte length).
  * </ul>
+ *
+ * <p>A reversed stream has its own key for each secret: the ASCII bytes of the signature of an empty response to its upgrade
+ * request, with status 101 and the protocol's name as the session. That signature is never sent. A frame's signature is the
+ * binary HMAC-SHA256 of its position, its counter (8 bytes each) and its body.
  */
 @NullMarked
 package io.omnipaxos.http.authentication;

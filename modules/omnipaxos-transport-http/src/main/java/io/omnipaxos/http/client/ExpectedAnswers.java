@@ -72,6 +72,16 @@ final class ExpectedAnswers {
         this.lastIndex = last;
     }
 
+    /** Returns whether the receiver usually responds to one of these messages at once. */
+    static boolean isAnyExpected(List<Envelope> envelopes) {
+        for (Envelope envelope : envelopes) {
+            if (ANSWERED_BY.containsKey(envelope.message().getClass())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static long lastIndexOf(Message message) {
         if (message instanceof AcceptDecide accept) {
             return accept.firstIndex() + accept.entries().size() - 1;

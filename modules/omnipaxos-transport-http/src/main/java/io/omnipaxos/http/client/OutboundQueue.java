@@ -89,6 +89,31 @@ final class OutboundQueue {
         }
     }
 
+    /** Returns messages that were taken to the front, even beyond the limit. */
+    void putBack(List<Envelope> envelopes) {
+        lock.lock();
+        try {
+            for (int i = envelopes.size() - 1; i >= 0; i--) {
+                Envelope envelope = envelopes.get(i);
+                waiting.addFirst(new Waiting(envelope, MessageSize.of(envelope.message()), nanoTime.getAsLong()));
+                bytes += waiting.getFirst().size;
+                offers++;
+            }
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    long bytes() {
+        lock.lock();
+        try {
+            return bytes;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Takes messages in order, as many as fit; a single one that is too large is taken alone. */
     List<Envelope> take(long fitting) {
         return take(fitting, Long.MAX_VALUE);

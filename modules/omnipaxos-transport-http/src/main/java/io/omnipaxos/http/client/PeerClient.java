@@ -18,11 +18,12 @@ import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Posts batches to one peer on one lane over one connection that is kept. Used by one thread;
- * {@link #close()} by any.
+ * {@link #close()} and the methods that the streams call by any.
  */
 public final class PeerClient implements AutoCloseable {
 
@@ -34,6 +35,8 @@ public final class PeerClient implements AutoCloseable {
     private final Lane lane;
     private final LongFunction<@Nullable URI> addresses;
     private final Duration limit;
+    private final @Nullable MessageSigner signer;
+    private final Supplier<PeerHttp> newHttp;
     private final PeerHttp http;
 
     /** Whether the last request was answered, so that the next one may meet a connection closed since. */
@@ -61,7 +64,33 @@ public final class PeerClient implements AutoCloseable {
         this.lane = lane;
         this.addresses = addresses;
         this.limit = lane == Lane.HEARTBEAT ? settings.electionTimeout().dividedBy(2) : settings.requestTimeout();
-        this.http = new PeerHttp(settings, signer, limit, hosts, watch);
+        this.signer = signer;
+        this.newHttp = () -> new PeerHttp(settings, signer, limit, hosts, watch);
+        this.http = newHttp.get();
+    }
+
+    /** Creates a second connection to the peer, for a stream. */
+    PeerHttp newHttp() {
+        return newHttp.get();
+    }
+
+    /** How long the peer may take to respond on this lane. */
+    Duration limit() {
+        return limit;
+    }
+
+    void inviteWith(Supplier<String> invitation) {
+        http.inviteWith(invitation);
+    }
+
+    StreamCodec incomingCodec(RequestIdentity request, String boot) {
+        Batch header = new Batch(settings.clusterId(), state.peer(), settings.pid(), boot, List.of());
+        return new StreamCodec(codec, signer, request, header);
+    }
+
+    StreamCodec outgoingCodec(RequestIdentity request) {
+        Batch header = new Batch(settings.clusterId(), settings.pid(), state.peer(), state.boot(), List.of());
+        return new StreamCodec(codec, signer, request, header);
     }
 
     /** Names of one peer that its two lanes share. */
@@ -150,7 +179,7 @@ public final class PeerClient implements AutoCloseable {
 
         @Override
         public Conversation.Sent send(List<Envelope> envelopes) throws PeerFailure {
-            byte[] body = checked(codec.encodeMessages(envelopes));
+            byte[] body = checkSize(codec.encodeMessages(envelopes), settings.maxMessageBytes());
             RequestIdentity identity = next();
             http.send(address, identity, body);
             return new Conversation.Sent(identity, body.length);
@@ -223,7 +252,7 @@ public final class PeerClient implements AutoCloseable {
         return known;
     }
 
-    private URI address(PeerService service) throws PeerFailure {
+    URI address(PeerService service) throws PeerFailure {
         try {
             URI base = addresses.apply(state.peer());
             if (base == null) {
@@ -238,14 +267,15 @@ public final class PeerClient implements AutoCloseable {
     }
 
     private byte[] encode(List<Envelope> envelopes) throws PeerFailure {
-        return checked(
-                codec.encode(new Batch(settings.clusterId(), settings.pid(), state.peer(), state.boot(), envelopes)));
+        return checkSize(
+                codec.encode(new Batch(settings.clusterId(), settings.pid(), state.peer(), state.boot(), envelopes)),
+                settings.maxMessageBytes());
     }
 
-    private byte[] checked(byte[] body) throws PeerFailure {
-        if (body.length > settings.maxMessageBytes()) {
-            throw PeerFailure.batchRefused("a message takes " + body.length + " bytes, transport.max-message-size is "
-                    + settings.maxMessageBytes());
+    static byte[] checkSize(byte[] body, int maxBytes) throws PeerFailure {
+        if (body.length > maxBytes) {
+            throw PeerFailure.batchRefused(
+                    "a message takes " + body.length + " bytes, transport.max-message-size is " + maxBytes);
         }
         return body;
     }
@@ -271,7 +301,7 @@ public final class PeerClient implements AutoCloseable {
         return http.post(address, next(), body);
     }
 
-    private RequestIdentity next() {
+    RequestIdentity next() {
         return new RequestIdentity(
                 settings.pid(),
                 state.peer(),

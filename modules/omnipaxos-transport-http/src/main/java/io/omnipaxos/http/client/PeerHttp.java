@@ -9,6 +9,7 @@ import io.omnipaxos.http.protocol.PeerHeaders;
 import io.omnipaxos.http.protocol.Problem;
 import io.omnipaxos.http.protocol.RequestIdentity;
 import io.omnipaxos.http.settings.HttpTransportSettings;
+import io.omnipaxos.internal.stream.ReversedStreams;
 import io.omnipaxos.spring.http.ClientTls;
 import io.omnipaxos.spring.http.HostLookup;
 import io.omnipaxos.spring.http.Origin;
@@ -29,10 +30,13 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +79,7 @@ final class PeerHttp implements AutoCloseable {
 
     private volatile @Nullable OutgoingConnection connection;
     private volatile boolean closed;
+    private Supplier<String> invitation = () -> "";
 
     /**
      * Makes a client without a connection.
@@ -127,12 +132,7 @@ final class PeerHttp implements AutoCloseable {
     Answer post(URI address, RequestIdentity identity, byte[] body) throws PeerFailure {
         useRenewedCertificates();
         return within(address, connectionTo(Origin.of(address)), open -> {
-            if (!open.isOpen()) {
-                open.connect(hosts, connectTimeout, this::clientTls);
-                if (tls != null && open.socket() instanceof SSLSocket secured) {
-                    tls.validate(secured);
-                }
-            }
+            connect(open);
             ClassicHttpRequest request = request(address, identity, body);
             ClassicHttpResponse response = open.execute(request, limit);
             Answer answer = read(response, identity);
@@ -140,6 +140,61 @@ final class PeerHttp implements AutoCloseable {
             open.keep(request, response);
             return answer;
         });
+    }
+
+    private void connect(OutgoingConnection open) throws IOException {
+        if (!open.isOpen()) {
+            open.connect(hosts, connectTimeout, this::clientTls);
+            if (tls != null && open.socket() instanceof SSLSocket secured) {
+                tls.validate(secured);
+            }
+        }
+    }
+
+    /** Adds an invitation to each request, unless it is empty. */
+    void inviteWith(Supplier<String> value) {
+        invitation = value;
+    }
+
+    /** Opens a connection on which the peer sends, and returns its bytes, or null if the peer refuses. */
+    @Nullable
+    InputStream openStream(URI address, RequestIdentity identity, String peerInvitation) throws PeerFailure {
+        useRenewedCertificates();
+        return within(address, connectionTo(Origin.of(address)), open -> {
+            connect(open);
+            ClassicHttpRequest request = request(address, identity, new byte[0]);
+            request.setHeader("Connection", "Upgrade");
+            request.setHeader("Upgrade", ReversedStreams.PROTOCOL);
+            request.setHeader(ReversedStreams.INVITATION, peerInvitation);
+            return open.upgrade(request, limit) ? remainder(open) : null;
+        });
+    }
+
+    /** Reads the rest like a body without a length, because its first bytes may have been buffered with the headers. */
+    private static InputStream remainder(OutgoingConnection open) throws IOException {
+        ClassicHttpResponse unbounded = new BasicClassicHttpResponse(200);
+        try {
+            open.receiveResponseEntity(unbounded);
+        } catch (HttpException improper) {
+            throw new IOException(improper);
+        }
+        open.keepOn();
+        return unbounded.getEntity().getContent();
+    }
+
+    void setReadTimeout(Duration time) {
+        Objects.requireNonNull(connection).setSocketTimeout(Timeout.ofMilliseconds(time.toMillis()));
+    }
+
+    /** @throws IOException if the stream has been silent for too long, or needs a new TLS handshake */
+    void checkStream(boolean frameArrived) throws IOException {
+        OutgoingConnection open = Objects.requireNonNull(connection);
+        if (frameArrived) {
+            open.keepOn();
+        }
+        if (open.isExpired() || (tls != null && !tls.present().equals(material))) {
+            throw new IOException("it is silent, or its certificates must be validated again");
+        }
     }
 
     /** Whether the kept connection to an address has left HTTP: then {@link #send} is the way. */
@@ -200,11 +255,12 @@ final class PeerHttp implements AutoCloseable {
         }
     }
 
-    private <T> T within(URI address, OutgoingConnection open, Use<T> use) throws PeerFailure {
+    private <T extends @Nullable Object> T within(URI address, OutgoingConnection open, Use<T> use) throws PeerFailure {
         return within(address, open, timeLimit, use);
     }
 
-    private <T> T within(URI address, OutgoingConnection open, TimeLimit time, Use<T> use) throws PeerFailure {
+    private <T extends @Nullable Object> T within(URI address, OutgoingConnection open, TimeLimit time, Use<T> use)
+            throws PeerFailure {
         TimeLimit.Running running = time.begin(() -> open.close(CloseMode.IMMEDIATE));
         try {
             return use.of(open);
@@ -219,7 +275,7 @@ final class PeerHttp implements AutoCloseable {
     }
 
     /** What is done with a connection within the time limit. */
-    private interface Use<T> {
+    private interface Use<T extends @Nullable Object> {
         T of(OutgoingConnection open) throws IOException;
     }
 
@@ -308,6 +364,10 @@ final class PeerHttp implements AutoCloseable {
         request.setHeader(PeerHeaders.LANE, identity.lane().wireName());
         if (!identity.advertisedUrl().isEmpty()) {
             request.setHeader(PeerHeaders.ADVERTISED_URL, identity.advertisedUrl());
+        }
+        String invites = invitation.get();
+        if (!invites.isEmpty()) {
+            request.setHeader(ReversedStreams.INVITATION, invites);
         }
         if (signer != null) {
             if (!identity.session().isEmpty()) {

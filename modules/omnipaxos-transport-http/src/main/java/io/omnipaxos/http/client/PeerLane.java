@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * asks with empty batches, not before something new was to be said and a short time has passed: on the heartbeat lane
  * at each new heartbeat, on the log lane less and less often, as the other lane's success wakes it anyway. A node that
  * ends asks without a reason of its own.
+ *
+ * <p>While the {@linkplain PeerStreams streams} are active, the lane only sends an empty batch now and then. That keeps its
+ * connection and session ready, and shows which process is at the peer's URL.
  */
 public final class PeerLane implements Runnable {
 
@@ -39,6 +42,7 @@ public final class PeerLane implements Runnable {
     private final HttpTransportSettings settings;
     private final Lane lane;
     private final PeerLink link;
+    private final PeerStreams streams;
     private final PeerClient client;
     private final Handover handover;
     private final Counters counters;
@@ -78,13 +82,18 @@ public final class PeerLane implements Runnable {
         this.nanoTime = nanoTime;
         this.notBefore = nanoTime.getAsLong();
         this.exchangedAt = notBefore;
+        this.streams = link.streams();
+        streams.attach(lane, client, handover);
+        client.inviteWith(streams::invitation);
     }
 
     @Override
     public void run() {
         try {
             DaemonThreads.repeat(() -> !link.isClosed(), () -> {
-                if (link.isReachable()) {
+                if (streams.isActive()) {
+                    standBy();
+                } else if (link.isReachable()) {
                     sendBatch();
                 } else {
                     ask();
@@ -92,6 +101,16 @@ public final class PeerLane implements Runnable {
             });
         } finally {
             client.close();
+            streams.awaitThreads();
+        }
+    }
+
+    /** When the streams end, a request tells at once whether the peer's process has ended too. */
+    private void standBy() throws InterruptedException {
+        Duration interval = lane == Lane.HEARTBEAT ? PeerStreams.KEEP_ALIVE : LONGEST_SILENCE;
+        streams.awaitInactive(exchangedAt + interval.toNanos() - nanoTime.getAsLong());
+        if (!link.isClosed() && (streams.isActive() || link.isReachable())) {
+            exchange(streams.takeForRequest(lane));
         }
     }
 
@@ -101,10 +120,11 @@ public final class PeerLane implements Runnable {
         if (asks) {
             queue.awaitMessage(UNHEARD_PAUSE.toNanos(), () -> link.isClosed() || !link.isReachable());
         } else {
-            queue.awaitMessage(silenceLeft(), () -> link.isClosed() || !link.isReachable() || asks());
+            queue.awaitMessage(
+                    silenceLeft(), () -> link.isClosed() || !link.isReachable() || asks() || streams.isActive());
         }
         if (link.isReachable() && !link.isClosed()) {
-            List<Envelope> batch = queue.take(settings.maxMessageBytes());
+            List<Envelope> batch = streams.takeForRequest(lane);
             if (asks || !batch.isEmpty() || silenceLeft() <= 0) {
                 exchange(batch);
             }
@@ -123,8 +143,11 @@ public final class PeerLane implements Runnable {
     private void ask() throws InterruptedException {
         OutboundQueue queue = link.queue(lane);
         queue.awaitOfferAfter(
-                offersSeen, notBefore, () -> asks() || silenceLeft() <= 0, () -> link.isClosed() || link.isReachable());
-        if (!link.isClosed() && !link.isReachable()) {
+                offersSeen,
+                notBefore,
+                () -> asks() || silenceLeft() <= 0,
+                () -> link.isClosed() || link.isReachable() || streams.isActive());
+        if (!link.isClosed() && !link.isReachable() && !streams.isActive()) {
             offersSeen = queue.offers();
             client.closeConnection();
             exchange(List.of());
@@ -146,6 +169,8 @@ public final class PeerLane implements Runnable {
                 logger.error("Node {}: a request to node {} failed", settings.pid(), link.peer(), unexpected);
             }
             failed(exchange.unanswered, PeerFailure.unreachable("failed on this side: " + unexpected));
+        } finally {
+            streams.requestEnded(lane);
         }
     }
 
@@ -162,8 +187,7 @@ public final class PeerLane implements Runnable {
         public List<Envelope> more() {
             // The address and the certificates are looked at before each exchange.
             boolean isLong = nanoTime.getAsLong() - started > LONGEST_EXCHANGE.toNanos();
-            List<Envelope> next =
-                    isLong || !link.isReachable() ? List.of() : link.queue(lane).take(settings.maxMessageBytes());
+            List<Envelope> next = isLong ? List.of() : streams.takeForRequest(lane);
             unanswered += next.size();
             return next;
         }
@@ -174,6 +198,7 @@ public final class PeerLane implements Runnable {
             unexpectedWasLogged = false;
             unanswered -= messages;
             counters.sent(messages);
+            streams.responded(answer.boot());
             if (link.answered(lane, answer.boot(), nanoTime.getAsLong() - started)) {
                 handover.reconnected().accept(link.peer());
             }
@@ -190,7 +215,7 @@ public final class PeerLane implements Runnable {
         if (failure.isRefusedConnection()) {
             handover.gone().accept(link.peer());
         }
-        link.failed(lane, messages == 0 ? PeerFailure.unreachable(failure.words()) : failure);
+        streams.requestFailed(lane, messages == 0 ? PeerFailure.unreachable(failure.words()) : failure);
         notBefore = nanoTime.getAsLong() + pause().toNanos();
         failures++;
     }

@@ -6,6 +6,7 @@ import io.omnipaxos.http.protocol.MessageSize;
 import io.omnipaxos.http.settings.HttpTransportSettings;
 import io.omnipaxos.http.support.DaemonThreads;
 import io.omnipaxos.internal.prose.PeerErrors;
+import io.omnipaxos.internal.stream.ReversedStreams;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.transport.PeerConnection;
 import java.time.Duration;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * batch before it risks messages. What waits meanwhile travels with the answers to the peer's own requests. A change is
  * logged in one line, and one of the same kind not again within a minute. Safe for use by any thread.
  */
-public final class PeerLink {
+public final class PeerLink extends ReversedStreams.Owner {
 
     private static final Logger logger = LoggerFactory.getLogger(PeerLink.class);
 
@@ -51,6 +52,7 @@ public final class PeerLink {
     private final LongSupplier nanoTime;
     private final long holdNanos;
     private final TimeLimit holdOfLog;
+    private final PeerStreams streams;
     private final Map<Lane, OutboundQueue> queues = new EnumMap<>(Lane.class);
     /** The oldest first. */
     private final List<ExpectedAnswers> expected = new CopyOnWriteArrayList<>();
@@ -113,6 +115,12 @@ public final class PeerLink {
         long maxBytes = settings.maxMessageBytes();
         queues.put(Lane.HEARTBEAT, new OutboundQueue(Lane.HEARTBEAT, maxBytes, nanoTime, counters));
         queues.put(Lane.LOG, new OutboundQueue(Lane.LOG, 8 * maxBytes, nanoTime, counters));
+        this.streams = new PeerStreams(settings, this, counters);
+        own(streams);
+    }
+
+    PeerStreams streams() {
+        return streams;
     }
 
     public long peer() {
@@ -156,6 +164,7 @@ public final class PeerLink {
 
     public void ask() {
         asks = true;
+        streams.disable();
         queue(Lane.HEARTBEAT).wake();
     }
 
@@ -261,6 +270,7 @@ public final class PeerLink {
     /**
      * The peer answered.
      *
+     * @param roundTripNanos negative if the peer may have held back its response
      * @return whether it did so for the first time, after a failure, or after it was started anew
      */
     boolean answered(Lane lane, String boot, long roundTripNanos) {
@@ -270,7 +280,7 @@ public final class PeerLink {
             wasReachable = reachable;
             again = !reachable || !boot.equals(peerBoot);
             lastContact = nanoTime.getAsLong();
-            if (lane == Lane.HEARTBEAT) {
+            if (lane == Lane.HEARTBEAT && roundTripNanos >= 0) {
                 // On the other lane the peer's disk is in it.
                 roundTrip = Duration.ofNanos(roundTripNanos);
             }
@@ -337,6 +347,11 @@ public final class PeerLink {
 
     /** A request failed. */
     void failed(Lane lane, PeerFailure failure) {
+        failed(lane, failure, true);
+    }
+
+    /** @param needsWebServer false if the peer receives on streams, so that its request threads cannot be the cause */
+    void failed(Lane lane, PeerFailure failure, boolean needsWebServer) {
         boolean wasReachable;
         synchronized (this) {
             wasReachable = reachable;
@@ -356,7 +371,8 @@ public final class PeerLink {
                 boolean mayWarn = mayWarn(failure.words());
                 endToBeLogged = mayWarn || (!first && endToBeLogged);
                 if (mayWarn) {
-                    String advice = wasReachable && PeerErrors.isTimeout(failure.words()) ? BUSY_PORT : "";
+                    String advice =
+                            needsWebServer && wasReachable && PeerErrors.isTimeout(failure.words()) ? BUSY_PORT : "";
                     logger.warn(
                             "Node {} cannot reach node {}: {}{}", settings.pid(), label.get(), failure.words(), advice);
                 }
@@ -380,6 +396,7 @@ public final class PeerLink {
     /** Ends all waiting. */
     public void close() {
         closed = true;
+        streams.disable();
         queues.values().forEach(OutboundQueue::wake);
     }
 

@@ -62,6 +62,24 @@
  * order; the heartbeat lane has one. There are no error frames: the server closes the connection, and the client
  * repeats unanswered requests over HTTP with new counters. Receivers therefore tolerate duplicate messages. A client
  * sends an empty list after 10 idle seconds, and a server may close a connection after 30.
+ *
+ * <h2>Reversed streams</h2>
+ *
+ * <p>On a stream, the node that opened the connection only receives. This is format <b>streams 1</b>.
+ *
+ * <p>A node offers streams with the header {@code Omnipaxos-Invitation} in its requests: a random UUID for each peer. That
+ * peer opens one stream per lane. It posts to {@code /frames} on a new connection, with
+ * {@code Upgrade: omnipaxos-stream/1} and the invitation that it has received. The server responds with 101 if the
+ * invitation is its own, and the request's boot is the one that last responded at the peer's URL. Otherwise it responds with 426.
+ *
+ * <p>The server then sends frames in the layout above. The first has position 0, and a batch without messages as its body.
+ * Its counter is a random number, from which the positions of the following frames count up. Their counter is an
+ * acknowledgement: the position of the last frame that arrived on the opposite stream of the lane. Their body is a list of
+ * messages, or empty in a mere acknowledgement. The signature has 32 bytes for each secret.
+ *
+ * <p>A frame with a list is acknowledged within a quarter of the election timeout, and at once when an eighth of the maximum
+ * message size has gathered. A sender waits while more than a quarter of that size is unacknowledged. It sends an empty
+ * list after 5 idle seconds, and a receiver closes a stream after 15, or after a wrong frame.
  */
 @NullMarked
 package io.omnipaxos.http.protocol;

@@ -2,14 +2,15 @@ package io.omnipaxos.http.server;
 
 import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.http.protocol.RequestIdentity;
+import io.omnipaxos.internal.stream.StreamOutput;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The upgraded connections of peers on the application's web server. The server does not close idle ones, and some servers
- * wait for open ones when they end: so both are done here. There is one connection for each peer and lane; if a second one
- * comes, the peer has lost the first. Safe for use by any thread.
+ * wait for open ones when they end: so both are done here. Each peer and lane has one for frames and one for a stream; if a
+ * second one comes, the peer has lost the first. Safe for use by any thread.
  */
 public final class FrameConnections {
 
@@ -19,7 +20,7 @@ public final class FrameConnections {
     private final Map<Key, Connection> open = new ConcurrentHashMap<>();
     private volatile boolean ended;
 
-    private record Key(long pid, Lane lane) {}
+    private record Key(long pid, Lane lane, boolean stream) {}
 
     /** One of them. */
     public interface Connection {
@@ -32,7 +33,7 @@ public final class FrameConnections {
     }
 
     void opened(RequestIdentity peer, Connection connection) {
-        Connection older = open.put(keyOf(peer), connection);
+        Connection older = open.put(keyOf(peer, connection), connection);
         if (older != null) {
             older.close();
         }
@@ -42,7 +43,7 @@ public final class FrameConnections {
     }
 
     void closed(RequestIdentity peer, Connection connection) {
-        open.remove(keyOf(peer), connection);
+        open.remove(keyOf(peer, connection), connection);
     }
 
     void closeIdle(long now) {
@@ -63,7 +64,7 @@ public final class FrameConnections {
         return ended;
     }
 
-    private static Key keyOf(RequestIdentity peer) {
-        return new Key(peer.sender(), peer.lane());
+    private static Key keyOf(RequestIdentity peer, Connection connection) {
+        return new Key(peer.sender(), peer.lane(), connection instanceof StreamOutput);
     }
 }

@@ -6,6 +6,8 @@ import io.omnipaxos.http.protocol.Frame;
 import io.omnipaxos.http.protocol.FrameReader;
 import io.omnipaxos.http.protocol.MalformedBodyException;
 import io.omnipaxos.http.protocol.RequestIdentity;
+import io.omnipaxos.internal.stream.ReversedStreams;
+import io.omnipaxos.internal.stream.StreamOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -46,6 +48,7 @@ public final class FrameExchange {
     private final @Nullable PeerTls tls;
     private final PeerTls.@Nullable Material material;
     private final FrameReader reader;
+    private final @Nullable ReversedStreams streams;
     private final long began = System.nanoTime();
     /** One is taken while a request is answered. */
     private final Semaphore answering = new Semaphore(MOST_AT_ONCE);
@@ -71,6 +74,7 @@ public final class FrameExchange {
         this.signer = signer;
         this.ownUrl = ownUrl;
         this.connections = connections;
+        this.streams = messages.streams(upgrade.sender());
         this.reader = new FrameReader(messages.checks().settings().maxMessageBytes());
         this.tls = messages.checks().settings().security().tls();
         this.material = tls == null ? null : tls.present();
@@ -141,14 +145,20 @@ public final class FrameExchange {
         }
     }
 
-    /** The connection is open. It may be closed at once. */
+    /** The connection is open. It may be closed at once. If it was upgraded to a stream, the client side writes to it. */
     public void opened(FrameConnections.Connection connection) {
+        if (streams != null && connection instanceof StreamOutput output) {
+            streams.opened(upgrade, output);
+        }
         connections.opened(upgrade, connection);
     }
 
     /** The connection is closed. */
     public void closed(FrameConnections.Connection connection) {
         connections.closed(upgrade, connection);
+        if (streams != null && connection instanceof StreamOutput output) {
+            streams.closed(output);
+        }
     }
 
     /**

@@ -5,9 +5,11 @@ import io.omnipaxos.http.protocol.Batch;
 import io.omnipaxos.http.protocol.MalformedBodyException;
 import io.omnipaxos.http.protocol.MessageCodec;
 import io.omnipaxos.http.protocol.RequestIdentity;
+import io.omnipaxos.internal.stream.ReversedStreams;
 import io.omnipaxos.message.Envelope;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hands over the messages of peers, and answers with what waits here for each.
@@ -48,6 +50,12 @@ record MessageExchange(
                 identity.advertisedUrl(),
                 connection,
                 waiting -> answer.accept(codec.encodeMessages(waiting)));
+    }
+
+    /** Returns null unless the node is a member. */
+    @Nullable
+    ReversedStreams streams(long pid) {
+        return inbound instanceof ReversedStreams.Lookup lookup ? lookup.streams(pid) : null;
     }
 
     /** Checks everything and hands nothing over. */

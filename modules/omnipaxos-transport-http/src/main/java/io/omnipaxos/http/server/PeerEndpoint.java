@@ -15,6 +15,7 @@ import io.omnipaxos.http.protocol.PeerService;
 import io.omnipaxos.http.protocol.Problem;
 import io.omnipaxos.http.protocol.RequestIdentity;
 import io.omnipaxos.http.settings.HttpTransportSettings;
+import io.omnipaxos.internal.stream.ReversedStreams;
 import io.omnipaxos.message.Envelope;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,6 +47,9 @@ public final class PeerEndpoint {
 
     private static final int UPGRADE_REQUIRED = 426;
     private static final Map<String, String> UPGRADE = Map.of("Upgrade", Frame.PROTOCOL, "Connection", "Upgrade");
+
+    private static final Map<String, String> STREAM =
+            Map.of("Upgrade", ReversedStreams.PROTOCOL, "Connection", "Upgrade");
 
     private final HttpTransportSettings settings;
     private final MembersCodec membersCodec;
@@ -243,6 +247,7 @@ public final class PeerEndpoint {
                     headers.put(PeerHeaders.MEMBER, "false");
                 } else if (addressed && mayUpgrade(identity)) {
                     headers.putAll(UPGRADE);
+                    noteInvitation(identity);
                 }
                 return signed(200, headers, answer, "");
             } catch (OtherElectionException other) {
@@ -260,16 +265,39 @@ public final class PeerEndpoint {
 
         private PeerAnswer upgrade(RequestIdentity identity) throws RefusedException {
             checks.checkNew(identity, sessions);
+            String protocol = request.headers().get("Upgrade");
+            boolean stream = ReversedStreams.PROTOCOL.equals(protocol);
             if (!mayUpgrade(identity)
-                    || !Frame.PROTOCOL.equals(request.headers().get("Upgrade"))
+                    || !(stream ? isInvited(identity) : Frame.PROTOCOL.equals(protocol))
                     || !inbound.isMember(identity.sender())) {
                 throw new RefusedException(
                         UPGRADE_REQUIRED,
                         "Upgrade Required",
                         "requests from members are accepted only on an upgraded connection");
             }
+            if (!stream) {
+                noteInvitation(identity);
+            }
             return new PeerAnswer(
-                    101, UPGRADE, new byte[0], true, new FrameExchange(identity, messages, signer, ownUrl, frames));
+                    101,
+                    stream ? STREAM : UPGRADE,
+                    new byte[0],
+                    true,
+                    new FrameExchange(identity, messages, signer, ownUrl, frames));
+        }
+
+        private void noteInvitation(RequestIdentity identity) {
+            ReversedStreams streams = messages.streams(identity.sender());
+            String invitation = request.headers().get(ReversedStreams.INVITATION);
+            if (streams != null && invitation != null) {
+                streams.invited(identity.boot(), invitation);
+            }
+        }
+
+        private boolean isInvited(RequestIdentity identity) {
+            ReversedStreams streams = messages.streams(identity.sender());
+            String invitation = request.headers().get(ReversedStreams.INVITATION);
+            return streams != null && invitation != null && streams.accepts(identity, invitation);
         }
 
         private byte[] members(RequestIdentity identity, byte[] body) throws RefusedException, MalformedBodyException {

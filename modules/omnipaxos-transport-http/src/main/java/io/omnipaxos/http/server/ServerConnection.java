@@ -4,6 +4,8 @@ import io.omnipaxos.http.authentication.PeerTls;
 import io.omnipaxos.http.protocol.PeerService;
 import io.omnipaxos.http.protocol.Problem;
 import io.omnipaxos.http.support.SessionCertificates;
+import io.omnipaxos.internal.stream.ReversedStreams;
+import io.omnipaxos.internal.stream.StreamOutput;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -176,7 +178,11 @@ final class ServerConnection implements HttpServerRequestHandler {
             http.sendResponseHeader(response);
             http.flush();
             proven = true;
-            serve(answer.upgrade());
+            if (ReversedStreams.PROTOCOL.equals(answer.headers().get("Upgrade"))) {
+                serveStream(answer.upgrade());
+            } else {
+                serve(answer.upgrade());
+            }
             throw new ConnectionClosedException();
         }
         String contentType = answer.headers().get("Content-Type");
@@ -210,6 +216,34 @@ final class ServerConnection implements HttpServerRequestHandler {
         }
         // The caller closes it.
         peer.afterAnswers(() -> {});
+    }
+
+    /** Lets the client side write to the connection, until either end closes it. */
+    private void serveStream(FrameExchange peer) throws IOException {
+        StreamOutput output = new StreamOutput() {
+            @Override
+            public void write(byte[] frame) throws IOException {
+                bound.getOutputStream().write(frame);
+                lastCompleted = System.nanoTime();
+            }
+
+            @Override
+            public long lastUsed() {
+                return lastCompleted;
+            }
+
+            @Override
+            public void close() {
+                ServerConnection.this.close();
+            }
+        };
+        try {
+            http.setSocketTimeout(Timeout.DISABLED);
+            peer.opened(output);
+            int unusedEnd = bound.getInputStream().read();
+        } finally {
+            peer.closed(output);
+        }
     }
 
     private PeerAnswer answer(ClassicHttpRequest request) throws IOException {
