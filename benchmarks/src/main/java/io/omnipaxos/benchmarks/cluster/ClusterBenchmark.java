@@ -21,8 +21,7 @@ import java.util.stream.IntStream;
  * <p>The data is stored below the working directory. The published figures used ext4 without a journal. With a
  * journal, an fsync is much slower after a file has grown, which is why the file storage preallocates 2 MB at a time.
  *
- * <p>Latency bounds the throughput: a batch takes one fsync and about ten thread wake-ups in sequence. The web server
- * needs almost four thread switches to receive a frame, where a plain socket needs one or two.
+ * <p>Latency bounds the throughput: a batch takes one fsync and several thread wake-ups in sequence.
  */
 public final class ClusterBenchmark {
 

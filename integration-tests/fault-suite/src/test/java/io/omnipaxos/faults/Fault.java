@@ -29,10 +29,7 @@ enum Fault {
     KILL(Target.values()) {
         @Override
         void inject(Run run) throws IOException {
-            Node victim = run.victim();
-            victim.process().kill();
-            run.proceedWithout(victim);
-            run.start(List.of(victim));
+            run.killAndRestart(run.victim());
         }
     },
 

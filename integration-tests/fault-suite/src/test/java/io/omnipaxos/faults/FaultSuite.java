@@ -98,6 +98,9 @@ public final class FaultSuite {
         if (settings.suspending()) {
             cluster.useSuspendingRelay();
         }
+        if (settings.applicationPort()) {
+            cluster.useApplicationPort();
+        }
         if (settings.virtualThreads()) {
             cluster.useVirtualThreads();
         }

@@ -55,6 +55,33 @@ class FaultSuiteTests {
     }
 
     @Test
+    void embeddedModeKeepsItsGuaranteesOnTheApplicationsPort() throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+
+        run(Map.of("target", "embedded", "seed", "15", "application-port", "true"));
+    }
+
+    @Test
+    void previousReleaseIsUpdatedAndRolledBackOnTheApplicationsPort() throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+        String release = Repository.release("0.8.0").toString();
+
+        run(Map.of(
+                "target",
+                "embedded",
+                "seed",
+                "16",
+                "kinds",
+                "rolling-update",
+                "release",
+                release,
+                "keys",
+                "true",
+                "application-port",
+                "true"));
+    }
+
+    @Test
     void postgresKeepsTheGuarantees() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         assumeTrue(new PgBouncer(POSTGRES).isInstalled(), "PgBouncer is not installed");

@@ -3,13 +3,14 @@ package io.omnipaxos.faults;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.Release;
+import io.omnipaxos.faults.cluster.Target;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.workload.SparseLocks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Restarts the nodes in turn. */
+/** Restarts the nodes in turn. In embedded mode, it also kills one in each state with two releases. */
 final class RollingUpdate {
 
     private RollingUpdate() {}
@@ -65,7 +66,16 @@ final class RollingUpdate {
             node.switchVersion(version);
             run.start(List.of(node));
             run.awaitProgress();
+            if (hasPeersOfTwoReleases(run)) {
+                run.killAndRestart(run.victim());
+                run.awaitProgress();
+            }
         }
+    }
+
+    private static boolean hasPeersOfTwoReleases(Run run) {
+        return run.cluster().target() == Target.EMBEDDED
+                && run.cluster().nodes().stream().map(Node::release).distinct().count() > 1;
     }
 
     /** The leader's place changes with each update. It begins in the middle, where either version can succeed it. */

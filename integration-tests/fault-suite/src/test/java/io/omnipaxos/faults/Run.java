@@ -131,6 +131,12 @@ record Run(
         nodes.forEach(node -> awaitState(node, NodeApplication.READY, since));
     }
 
+    void killAndRestart(Node victim) throws IOException {
+        victim.process().kill();
+        proceedWithout(victim);
+        start(List.of(victim));
+    }
+
     /** Shuts the nodes down gracefully, all at once. */
     void stop(List<Node> nodes) {
         nodes.forEach(node -> node.process().terminate());

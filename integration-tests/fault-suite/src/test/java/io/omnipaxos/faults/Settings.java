@@ -30,6 +30,7 @@ import org.springframework.util.ClassUtils;
  * @param work the application's work that the nodes have
  * @param suspending whether the fenced relay is a Kotlin coroutine
  * @param nodes the size of the cluster
+ * @param applicationPort whether embedded peers use the port of a web server instead of their own
  * @param release the directory with the jars that the nodes start with, or null for the current version
  * @param javaHome the JDK of the nodes, or null for that of this process
  * @param directory the parent of the run's own directory
@@ -48,6 +49,7 @@ record Settings(
         Job.Selection work,
         boolean suspending,
         int nodes,
+        boolean applicationPort,
         Path release,
         boolean virtualThreads,
         Path javaHome,
@@ -69,6 +71,7 @@ record Settings(
             "work",
             "suspending",
             "nodes",
+            "application-port",
             "release",
             "virtual-threads",
             "java-home",
@@ -163,6 +166,7 @@ record Settings(
                 work,
                 Boolean.parseBoolean(values.get("suspending")),
                 values.containsKey("nodes") ? Integer.parseInt(values.get("nodes")) : DEFAULT_NODES,
+                Boolean.parseBoolean(values.get("application-port")),
                 values.containsKey("release")
                         ? Path.of(values.get("release")).toAbsolutePath().normalize()
                         : null,
@@ -221,6 +225,7 @@ record Settings(
                 + (hasWork() ? " -Dfaults.work=" + work : "")
                 + (suspending ? " -Pcoroutines -Dfaults.suspending=true" : "")
                 + (nodes == DEFAULT_NODES ? "" : " -Dfaults.nodes=" + nodes)
+                + (applicationPort ? " -Dfaults.application-port=true" : "")
                 + (release == null ? "" : " -Dfaults.release=" + release)
                 + (virtualThreads ? " -Dfaults.virtual-threads=true" : "")
                 + (javaHome == null ? "" : " -Dfaults.java-home=" + javaHome);

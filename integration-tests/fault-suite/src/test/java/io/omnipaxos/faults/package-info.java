@@ -16,6 +16,7 @@
  *       {@code ../released/0.3.0}. Such a run has no aimed faults, forced releases,
  *       or hung jobs, and only the cron jobs. From release 0.4.0, {@code keys=true} adds the other jobs and the keys.
  *       From release 0.6.0, it also applies to {@code work=defaults}.
+ *   <li>{@code application-port=true}: embedded peers use the port of Tomcat instead of a dedicated one.
  *   <li>{@code virtual-threads=true}: sets {@code spring.threads.virtual.enabled} on the nodes. Before Java 21, they
  *       get the same scheduler with platform threads.
  *   <li>{@code java-home}: the JDK of the nodes.

@@ -46,6 +46,7 @@ public final class Cluster implements AutoCloseable {
     private final List<Node> nodes;
     private final Set<Group> groups = EnumSet.of(Group.BASIC);
     private Job.Selection work = Job.Selection.NONE;
+    private boolean applicationPort;
     private int versions;
 
     /** Starts nothing yet. The URL is that of an {@linkplain Target#EXTERNAL external} database. */
@@ -151,6 +152,14 @@ public final class Cluster implements AutoCloseable {
         set("spring.main.sources", RelayApplication.class.getPackageName() + ".SuspendingRelay");
     }
 
+    public void useApplicationPort() {
+        applicationPort = true;
+    }
+
+    private boolean hasWebServer() {
+        return work == Job.Selection.DEFAULTS || (applicationPort && target == Target.EMBEDDED);
+    }
+
     public void useVirtualThreads() {
         set("spring.threads.virtual.enabled", true);
     }
@@ -213,8 +222,10 @@ public final class Cluster implements AutoCloseable {
                         default -> 4 + work.jobs().size();
                     });
         }
-        if (work != Job.Selection.DEFAULTS) {
+        if (!hasWebServer()) {
             set("spring.main.web-application-type", "none");
+        }
+        if (work != Job.Selection.DEFAULTS) {
             // Often enough that restarted nodes need a snapshot.
             set("omnipaxos.storage.snapshot-after-entries", 300);
         }
@@ -231,7 +242,7 @@ public final class Cluster implements AutoCloseable {
 
     private void configureEmbeddedMode() {
         List<Integer> ports = FreePorts.find(nodes.size());
-        String listener = work == Job.Selection.DEFAULTS ? "server" : "omnipaxos.transport";
+        String listener = hasWebServer() ? "server" : "omnipaxos.transport";
         for (int i = 0; i < nodes.size(); i++) {
             Node node = nodes.get(i);
             node.set("spring.datasource.url", database.url(database.address().getPort(), user(node)));

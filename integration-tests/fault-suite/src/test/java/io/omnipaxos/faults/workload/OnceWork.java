@@ -65,14 +65,24 @@ public class OnceWork {
         private final Recorder recorder;
         private final String version;
 
+        /** Peers on the application's port cannot reach each other while the beans are created. */
+        private final boolean migratesLate;
+
         Startup(OnceWork work, Recorder recorder, Environment environment) {
             this.work = work;
             this.recorder = recorder;
             this.version = environment.getRequiredProperty(VERSION);
+            this.migratesLate = environment.containsProperty("server.port");
         }
 
         @Override
         public void afterPropertiesSet() {
+            if (!migratesLate) {
+                migrate();
+            }
+        }
+
+        private void migrate() {
             recorder.record(Kind.ONCE_DECLARED, MIGRATION + version, 0);
             work.migrate();
             recorder.record(Kind.ONCE_PASSED, MIGRATION + version, 0);
@@ -80,6 +90,9 @@ public class OnceWork {
 
         @EventListener(ApplicationReadyEvent.class)
         void seed() {
+            if (migratesLate) {
+                migrate();
+            }
             recorder.record(Kind.ONCE_DECLARED, SEED + version, 0);
             work.seed();
         }
