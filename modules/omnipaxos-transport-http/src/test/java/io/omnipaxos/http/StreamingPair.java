@@ -115,9 +115,12 @@ public final class StreamingPair extends AppenderBase<ILoggingEvent> implements 
     public void assertBothLanesWork() throws InterruptedException {
         for (long from = 1; from <= 2; from++) {
             assertArrive(sendEntries(from, 5, 100));
-            List<Envelope> heartbeat = List.of(Nodes.heartbeat(from, 3 - from, numbers.incrementAndGet()));
-            node(from).send(heartbeat);
-            assertArrive(heartbeat);
+            Envelope heartbeat = Nodes.heartbeat(from, 3 - from, numbers.incrementAndGet());
+            // Repeated, because it can travel with a response whose connection is lost.
+            await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).atMost(PATIENCE).until(() -> {
+                node(heartbeat.from()).send(List.of(heartbeat));
+                return inbox(heartbeat.to()).received.contains(heartbeat);
+            });
         }
     }
 

@@ -27,6 +27,9 @@ final class IncomingStream implements Runnable {
 
     private static final long CHECK_INTERVAL = TimeUnit.SECONDS.toNanos(1);
 
+    /** Half of the age at which a TLS connection expires. */
+    private static final long RENEWAL_AGE = TimeUnit.MINUTES.toNanos(5);
+
     final Lane lane;
     final long startedAt = System.nanoTime();
 
@@ -36,6 +39,7 @@ final class IncomingStream implements Runnable {
     private final FrameReader reader;
     private final String peerBoot;
     private final String invitation;
+    private volatile boolean certificatesRenewed;
 
     IncomingStream(PeerStreams streams, Lane lane, PeerClient client, int maxBytes, String boot, String invitation) {
         this.streams = streams;
@@ -71,7 +75,9 @@ final class IncomingStream implements Runnable {
         while (true) {
             long wait = opened ? streams.runTimers(this, address) : CHECK_INTERVAL;
             Frame frame = receive(in, wait);
-            http.checkStream(frame != null);
+            if (http.checkStream(frame != null)) {
+                certificatesRenewed = true;
+            }
             for (; frame != null; frame = reader.next()) {
                 if (opened) {
                     Batch batch = codec.decode(++position, frame);
@@ -101,6 +107,10 @@ final class IncomingStream implements Runnable {
         } catch (SocketTimeoutException nothingYet) {
             return null;
         }
+    }
+
+    boolean needsRenewal() {
+        return certificatesRenewed || System.nanoTime() - startedAt > RENEWAL_AGE;
     }
 
     /** Ends the connection and the thread. Called on any thread. */

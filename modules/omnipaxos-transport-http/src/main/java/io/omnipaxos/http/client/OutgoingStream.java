@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingStream {
 
     final StreamOutput output;
-    final long openedAt = System.nanoTime();
 
     /** Whether a thread has the right to write. */
     boolean writing;
@@ -34,7 +33,7 @@ final class OutgoingStream {
 
     private volatile long writtenBytes;
     private long acknowledgedBytes;
-    private long keptAliveAt = openedAt;
+    private long keptAliveAt = System.nanoTime();
     private boolean stalled;
 
     /** A frame. */

@@ -186,15 +186,27 @@ final class PeerHttp implements AutoCloseable {
         Objects.requireNonNull(connection).setSocketTimeout(Timeout.ofMilliseconds(time.toMillis()));
     }
 
-    /** @throws IOException if the stream has been silent for too long, or needs a new TLS handshake */
-    void checkStream(boolean frameArrived) throws IOException {
+    /**
+     * Returns whether this node's certificates have changed since the last call.
+     *
+     * @throws IOException if the stream has been silent for too long, needs a new TLS handshake, or its peer is no longer trusted
+     */
+    boolean checkStream(boolean frameArrived) throws IOException {
         OutgoingConnection open = Objects.requireNonNull(connection);
         if (frameArrived) {
             open.keepOn();
         }
-        if (open.isExpired() || (tls != null && !tls.present().equals(material))) {
-            throw new IOException("it is silent, or its certificates must be validated again");
+        if (open.isExpired()) {
+            throw new IOException("it is silent, or needs a new TLS handshake");
         }
+        if (tls == null || tls.present().equals(material)) {
+            return false;
+        }
+        material = tls.present();
+        if (open.socket() instanceof SSLSocket secured) {
+            tls.validate(secured);
+        }
+        return true;
     }
 
     /** Whether the kept connection to an address has left HTTP: then {@link #send} is the way. */

@@ -1,6 +1,5 @@
 package io.omnipaxos.http.client;
 
-import io.omnipaxos.http.authentication.PeerTls;
 import io.omnipaxos.http.protocol.Batch;
 import io.omnipaxos.http.protocol.Frame;
 import io.omnipaxos.http.protocol.Lane;
@@ -43,11 +42,10 @@ final class PeerStreams implements ReversedStreams {
     /** So many unacknowledged bytes fit into a socket's send buffer, so the caller can write them itself. */
     private static final int NON_BLOCKING_BYTES = 8 << 10;
 
-    /** Half of the age at which both ends require a new TLS handshake. */
-    private static final Duration RENEWAL_AGE = Duration.ofMinutes(5);
+    /** Doubled after each failure. The handshakes of new streams must not compete with those of the lanes, which come first. */
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
 
-    private static final Duration FIRST_RETRY = Duration.ofMillis(250);
-    private static final int MAX_DOUBLINGS = 8;
+    private static final int MAX_DOUBLINGS = 6;
 
     private final HttpTransportSettings settings;
     private final PeerLink link;
@@ -172,8 +170,8 @@ final class PeerStreams implements ReversedStreams {
         long now = System.nanoTime();
         // Longer than a stream lasts whose counterpart is missing.
         boolean wasUseful = now - stream.startedAt > TimeUnit.MINUTES.toNanos(1);
-        streams.failures = wasUseful ? 0 : Math.min(streams.failures + 1, MAX_DOUBLINGS);
-        streams.retryAt = now + (FIRST_RETRY.toNanos() << streams.failures) - FIRST_RETRY.toNanos();
+        streams.failures = wasUseful ? 0 : streams.failures;
+        streams.retryAt = now + (FIRST_RETRY.toNanos() << Math.min(streams.failures++, MAX_DOUBLINGS));
     }
 
     void received(IncomingStream stream, long position, Frame frame, Batch batch) {
@@ -213,9 +211,6 @@ final class PeerStreams implements ReversedStreams {
                 }
                 streams.withdraw();
                 update();
-            }
-            if (streams.outgoing != null && !streams.areCertificatesCurrent(streams.outgoing)) {
-                streams.replaceOutgoing(null);
             }
             // A frame that is sent meanwhile cannot be overdue sooner than after the limit.
             wait = Math.min(Math.max(0, untilOverdue), Math.min(streams.limitNanos, KEEP_ALIVE.toNanos() / 2));
@@ -366,7 +361,6 @@ final class PeerStreams implements ReversedStreams {
 
         private @Nullable OutgoingStream outgoing;
         private @Nullable OutgoingStream replaced;
-        private PeerTls.@Nullable Material material;
         private boolean requesting;
 
         private Streams(Lane lane, PeerClient client, PeerLane.Handover handover) {
@@ -378,9 +372,7 @@ final class PeerStreams implements ReversedStreams {
         }
 
         private void openIfDue(String invitation) {
-            long now = System.nanoTime();
-            boolean needed = incoming == null || now - incoming.startedAt > RENEWAL_AGE.toNanos();
-            if (needed && opening == null && now - retryAt >= 0) {
+            if ((incoming == null || incoming.needsRenewal()) && opening == null && System.nanoTime() - retryAt >= 0) {
                 IncomingStream stream = new IncomingStream(
                         PeerStreams.this, lane, client, settings.maxMessageBytes(), peerBoot, invitation);
                 threads.execute(() -> DaemonThreads.runGuarded(stream));
@@ -401,7 +393,6 @@ final class PeerStreams implements ReversedStreams {
             OutgoingStream previous = outgoing;
             withdraw();
             outgoing = next;
-            material = presentMaterial();
             update();
             if (previous != null) {
                 replaced = previous;
@@ -413,17 +404,6 @@ final class PeerStreams implements ReversedStreams {
         /** A peer that does not read gets no further stream, and so holds no further thread. */
         private boolean hasBlockedWriter() {
             return replaced != null && replaced.writing;
-        }
-
-        private PeerTls.@Nullable Material presentMaterial() {
-            PeerTls tls = settings.security().tls();
-            return tls == null ? null : tls.present();
-        }
-
-        private boolean areCertificatesCurrent(OutgoingStream stream) {
-            return material == null
-                    || (material.equals(presentMaterial())
-                            && System.nanoTime() - stream.openedAt < 2 * RENEWAL_AGE.toNanos());
         }
 
         private void withdraw() {

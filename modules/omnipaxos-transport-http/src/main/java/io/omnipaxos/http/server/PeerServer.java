@@ -9,7 +9,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -187,7 +186,7 @@ public final class PeerServer implements AutoCloseable {
         for (ServerConnection connection : connections) {
             if (now - connection.lastCompleted() > IDLE.toNanos()
                     || connection.hasExpiredCertificate()
-                    || !Objects.equals(connection.tls(), present)) {
+                    || connection.isOutdated(present)) {
                 drop(connection);
             }
         }

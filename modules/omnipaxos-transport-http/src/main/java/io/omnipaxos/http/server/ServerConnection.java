@@ -63,6 +63,7 @@ final class ServerConnection implements HttpServerRequestHandler {
     private final DefaultBHttpServerConnection http;
     private volatile long lastCompleted = System.nanoTime();
     private volatile boolean proven;
+    private volatile boolean stream;
     private volatile long certificateExpiry = Long.MAX_VALUE;
 
     /**
@@ -89,9 +90,9 @@ final class ServerConnection implements HttpServerRequestHandler {
                 null);
     }
 
-    /** What its handshake was made with. */
-    PeerTls.@Nullable Material tls() {
-        return tls;
+    /** Whether its handshake used other certificates. A stream is exempt, because it is used only while its counterpart is trusted. */
+    boolean isOutdated(PeerTls.@Nullable Material present) {
+        return !stream && !Objects.equals(tls, present);
     }
 
     /** When the last request was answered in full, or the connection was made, as {@link System#nanoTime()}. */
@@ -238,6 +239,7 @@ final class ServerConnection implements HttpServerRequestHandler {
             }
         };
         try {
+            stream = true;
             http.setSocketTimeout(Timeout.DISABLED);
             peer.opened(output);
             int unusedEnd = bound.getInputStream().read();

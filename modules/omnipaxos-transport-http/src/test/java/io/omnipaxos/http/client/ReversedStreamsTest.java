@@ -399,7 +399,7 @@ class ReversedStreamsTest {
     }
 
     @Test
-    void renewedCertificatesApplyToTheStreams(@TempDir Path directory) throws Exception {
+    void streamsAreReplacedAfterNewCertificatesAndEndWithTheTrust(@TempDir Path directory) throws Exception {
         Certificates certificates = new Certificates(directory);
         PeerTls tls = new PeerTls(certificates.material("one", "one", "two"));
         start(Nodes.patient(Nodes.secured(1, PeerSecurity.mutualTls(tls))));
@@ -408,9 +408,11 @@ class ReversedStreamsTest {
         pair.awaitStreams();
 
         tls.renew(certificates.material("one", "one", "two"));
-        pair.assertArrive(pair.sendEntries(2, 1, 100));
-        assertThat(pair.changes(1)).contains("inactive");
+        pair.assertBothLanesWork();
+        assertThat(pair.changes(1)).containsExactly("active");
+        await().atMost(PATIENCE).until(() -> log.text().split("stream of node 1 with node 2 ends", -1).length > 2);
         pair.awaitStreams();
+        pair.assertBothLanesWork();
 
         tls.renew(certificates.material("one", "one"));
         await().atMost(PATIENCE).until(() -> {
