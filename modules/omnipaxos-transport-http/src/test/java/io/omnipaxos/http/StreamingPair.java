@@ -117,10 +117,13 @@ public final class StreamingPair extends AppenderBase<ILoggingEvent> implements 
             assertArrive(sendEntries(from, 5, 100));
             Envelope heartbeat = Nodes.heartbeat(from, 3 - from, numbers.incrementAndGet());
             // Repeated, because it can travel with a response whose connection is lost.
-            await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).atMost(PATIENCE).until(() -> {
-                node(heartbeat.from()).send(List.of(heartbeat));
-                return inbox(heartbeat.to()).received.contains(heartbeat);
-            });
+            await().pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(10))
+                    .atMost(PATIENCE)
+                    .until(() -> {
+                        node(heartbeat.from()).send(List.of(heartbeat));
+                        return inbox(heartbeat.to()).received.contains(heartbeat);
+                    });
         }
     }
 

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -18,6 +19,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,8 +87,9 @@ public final class PeerServer implements AutoCloseable {
         this.tls = endpoint.settings().security().tls();
         this.pid = endpoint.settings().pid();
         // Twice, as a connection that was closed to make room needs its thread for a moment longer.
+        // A third part is for the streams.
         this.threads = new ThreadPoolExecutor(
-                0, 2 * MAX_CONNECTIONS, THREAD_IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), this::thread);
+                0, 3 * MAX_CONNECTIONS, THREAD_IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), this::thread);
     }
 
     /**
@@ -160,8 +163,8 @@ public final class PeerServer implements AutoCloseable {
     private void serve(Socket socket) {
         ServerConnection connection = new ServerConnection(endpoint, socket, IDLE, material());
         connections.add(connection);
-        while (connections.size() > MAX_CONNECTIONS) {
-            connections.stream()
+        while (limited().count() > MAX_CONNECTIONS) {
+            limited()
                     .min(Comparator.comparing(ServerConnection::isProven)
                             .thenComparingLong(ServerConnection::lastCompleted))
                     .ifPresent(this::drop);
@@ -179,14 +182,22 @@ public final class PeerServer implements AutoCloseable {
         }
     }
 
-    /** Those that are idle, and those whose certificates may not be trusted any more. A peer makes a new one at once. */
+    /** Not the streams, of which each member has two at most. */
+    private Stream<ServerConnection> limited() {
+        return connections.stream().filter(connection -> !connection.isStream());
+    }
+
+    /**
+     * Those that are idle, and those whose certificates may not be trusted any more. A peer makes a new one at once. A stream
+     * needs no new handshake, because it carries messages only while its counterpart is trusted.
+     */
     private void closeUseless() {
         long now = System.nanoTime();
         PeerTls.Material present = material();
         for (ServerConnection connection : connections) {
             if (now - connection.lastCompleted() > IDLE.toNanos()
                     || connection.hasExpiredCertificate()
-                    || connection.isOutdated(present)) {
+                    || (!connection.isStream() && !Objects.equals(connection.tls(), present))) {
                 drop(connection);
             }
         }

@@ -90,14 +90,18 @@ final class ServerConnection implements HttpServerRequestHandler {
                 null);
     }
 
-    /** Whether its handshake used other certificates. A stream is exempt, because it is used only while its counterpart is trusted. */
-    boolean isOutdated(PeerTls.@Nullable Material present) {
-        return !stream && !Objects.equals(tls, present);
+    /** What its handshake was made with. */
+    PeerTls.@Nullable Material tls() {
+        return tls;
     }
 
     /** When the last request was answered in full, or the connection was made, as {@link System#nanoTime()}. */
     long lastCompleted() {
         return lastCompleted;
+    }
+
+    boolean isStream() {
+        return stream;
     }
 
     boolean hasExpiredCertificate() {
