@@ -56,10 +56,7 @@ final class IncomingStream implements Runnable {
         try (http) {
             URI address = client.address(PeerService.FRAMES);
             RequestIdentity request = client.next();
-            InputStream in = http.openStream(address, request, invitation);
-            if (in != null) {
-                read(in, address, client.incomingCodec(request, peerBoot));
-            }
+            read(http.openStream(address, request, invitation), address, client.incomingCodec(request, peerBoot));
         } catch (IOException | PeerFailure | MalformedBodyException ended) {
             logger.debug("The {} stream of {} ends: {}", lane.wireName(), streams, ended.toString());
         } finally {

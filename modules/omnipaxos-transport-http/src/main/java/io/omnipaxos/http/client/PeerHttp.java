@@ -156,8 +156,7 @@ final class PeerHttp implements AutoCloseable {
         invitation = value;
     }
 
-    /** Opens a connection on which the peer sends, and returns its bytes, or null if the peer refuses. */
-    @Nullable
+    /** Opens a connection on which the peer sends, and returns its bytes. */
     InputStream openStream(URI address, RequestIdentity identity, String peerInvitation) throws PeerFailure {
         useRenewedCertificates();
         return within(address, connectionTo(Origin.of(address)), open -> {
@@ -166,7 +165,10 @@ final class PeerHttp implements AutoCloseable {
             request.setHeader("Connection", "Upgrade");
             request.setHeader("Upgrade", ReversedStreams.PROTOCOL);
             request.setHeader(ReversedStreams.INVITATION, peerInvitation);
-            return open.upgrade(request, limit) ? remainder(open) : null;
+            if (!open.upgrade(request, limit)) {
+                throw new IOException("the peer has refused the stream");
+            }
+            return remainder(open);
         });
     }
 
@@ -267,12 +269,11 @@ final class PeerHttp implements AutoCloseable {
         }
     }
 
-    private <T extends @Nullable Object> T within(URI address, OutgoingConnection open, Use<T> use) throws PeerFailure {
+    private <T> T within(URI address, OutgoingConnection open, Use<T> use) throws PeerFailure {
         return within(address, open, timeLimit, use);
     }
 
-    private <T extends @Nullable Object> T within(URI address, OutgoingConnection open, TimeLimit time, Use<T> use)
-            throws PeerFailure {
+    private <T> T within(URI address, OutgoingConnection open, TimeLimit time, Use<T> use) throws PeerFailure {
         TimeLimit.Running running = time.begin(() -> open.close(CloseMode.IMMEDIATE));
         try {
             return use.of(open);
@@ -287,7 +288,7 @@ final class PeerHttp implements AutoCloseable {
     }
 
     /** What is done with a connection within the time limit. */
-    private interface Use<T extends @Nullable Object> {
+    private interface Use<T> {
         T of(OutgoingConnection open) throws IOException;
     }
 
