@@ -120,6 +120,15 @@ final class OutgoingStream {
         return left;
     }
 
+    boolean awaitsResponseSince(long time) {
+        for (Sent frame : unacknowledged) {
+            if (frame.expectsResponse) {
+                return frame.sentAt - time <= 0;
+            }
+        }
+        return false;
+    }
+
     /** Returns the unacknowledged messages, to be sent another way. The stream is stalled until the peer has caught up. */
     List<Envelope> withdraw() {
         List<Envelope> messages = new ArrayList<>();

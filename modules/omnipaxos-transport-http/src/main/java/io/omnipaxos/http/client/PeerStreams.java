@@ -475,7 +475,7 @@ final class PeerStreams implements ReversedStreams {
                     stream.endWriting();
                     return null;
                 }
-                long queued = sendableBytes(stream);
+                long queued = sendableBytes(stream, now);
                 long room = Math.min(
                         settings.maxMessageBytes(),
                         mayBlock ? Long.MAX_VALUE : NON_BLOCKING_BYTES - stream.unacknowledgedBytes());
@@ -495,14 +495,20 @@ final class PeerStreams implements ReversedStreams {
                     && (!active
                             || owedBytes >= settings.maxMessageBytes() / 8
                             || now - owedSince >= acknowledgementDelay);
-            return outgoing != null && (acknowledges || sendableBytes(outgoing) > 0 || isKeepAliveDue(outgoing, now));
+            return outgoing != null
+                    && (acknowledges || sendableBytes(outgoing, now) > 0 || isKeepAliveDue(outgoing, now));
         }
 
-        /** The window is that of requests in frames. */
-        private long sendableBytes(OutgoingStream stream) {
-            return active && !requesting && stream.unacknowledgedBytes() <= settings.maxMessageBytes() / 4
-                    ? queue.bytes()
-                    : 0;
+        /**
+         * The window is that of requests in frames. As there, no heartbeat follows one whose response is late, unless the peer is
+         * heard: it would extend the promises to a leader that cannot act on them.
+         */
+        private long sendableBytes(OutgoingStream stream, long now) {
+            boolean waits = stream.unacknowledgedBytes() > settings.maxMessageBytes() / 4
+                    || (lane == Lane.HEARTBEAT
+                            && owedBytes == 0
+                            && stream.awaitsResponseSince(now - acknowledgementDelay / 2));
+            return active && !requesting && !waits ? queue.bytes() : 0;
         }
 
         /** Not for an incomplete set of streams, so that their receivers end them. */

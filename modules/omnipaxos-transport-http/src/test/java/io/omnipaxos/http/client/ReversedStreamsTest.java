@@ -312,6 +312,33 @@ class ReversedStreamsTest {
         pair.assertBothLanesWork();
     }
 
+    /** Further heartbeats would extend the followers' promises to a leader that cannot hear them. */
+    @Test
+    void noHeartbeatFollowsOneWhoseResponseIsLate() throws Exception {
+        HttpTransportSettings settings = patient(1, SECRET);
+        start(settings);
+        Relay toTwo = closedLater(new Relay(start(patient(2, SECRET))));
+        pair.addresses.put(2L, URI.create("http://127.0.0.1:" + toTwo.port()));
+        pair.awaitStreams();
+        pair.assertBothLanesWork();
+
+        toTwo.cut(Relay.Fault.HANG);
+        List<Envelope> first = List.of(Nodes.heartbeat(1, 2, 4711));
+        pair.node(1).send(first);
+        pair.assertArrive(first);
+        Duration late = settings.electionTimeout().dividedBy(8);
+        await().atMost(PATIENCE)
+                .until(() -> pair.node(2).connections().get(1L).lastContact().compareTo(late) > 0);
+        List<Envelope> second = List.of(Nodes.heartbeat(1, 2, 4712));
+        pair.node(1).send(second);
+
+        List<Envelope> entries = pair.sendEntries(1, 1, 100);
+        await().atMost(PATIENCE).until(() -> pair.inbox(2).received.containsAll(entries));
+        assertThat(pair.inbox(2).received).doesNotContainAnyElementsOf(second);
+        toTwo.mend();
+        pair.assertArrive(second);
+    }
+
     @Test
     void aReceiverThatStopsReadingCostsABoundedBufferAndKeepsItsStreams() throws Exception {
         start(patient(1, SECRET));
