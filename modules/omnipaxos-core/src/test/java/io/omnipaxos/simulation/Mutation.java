@@ -151,9 +151,9 @@ enum Mutation {
             "        current.revoke(reason);\n        present = null;\n        parts.gate().release(",
             "        parts.gate().release("),
     RELEASED_WITHOUT_DRAINING(
-            "internal/tenure/LocalLeadership",
-            "CompletableFuture.allOf(begun.callbacksReturned, begun.drained,",
-            "CompletableFuture.allOf(begun.callbacksReturned,"),
+            "internal/tenure/Handover",
+            "CompletableFuture.allOf(callbacksReturned, drained,",
+            "CompletableFuture.allOf(callbacksReturned,"),
     LEASE_KEPT_OVER_THE_END_OF_A_CONFIGURATION("replica/OwnLeadership", "            current.close(reason);\n", ""),
     LEADERSHIP_GRANTED_BEFORE_ITS_ENTRY_IS_APPLIED(
             "replica/LeadershipState", " && appliedIndex >= leadershipIndex) {", ") {"),

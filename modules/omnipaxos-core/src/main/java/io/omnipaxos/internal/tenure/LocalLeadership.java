@@ -23,7 +23,6 @@ import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.leadership.WorkContext;
-import io.omnipaxos.node.NodeEvent;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -38,9 +37,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leadership in this process: the cluster's, a name, or that of a test. It admits work while the lease holds. In a handover it
- * stops admitting, waits for running work and for the revoked callbacks, each within its timeout, and only then lets the
- * {@link Grantor} release the lease.
+ * One leadership in this process: the cluster's, a name, or that of a test. It admits work while the lease holds, until
+ * a {@link Handover} begins.
  *
  * <p>The methods of its interfaces are thread-safe. The grantor calls the others on the context's loop, unless a method says
  * otherwise.
@@ -76,35 +74,6 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
 
     /** Whether the listeners were told that the lease of the retained tenure has run out. False without such a tenure. */
     private boolean suspended;
-
-    /** The state that belongs to one start of the node. */
-    private record Started(
-            LeadershipContext context,
-            CallbackQueue callbacks,
-            HandoverRequests requests,
-            MemoryRetry releaseFailure) {}
-
-    /** A planned end of a tenure. */
-    private static final class Handover {
-
-        private final Ballot ballot;
-        private final long successor;
-
-        /** Completes with whether work and callbacks ended in time. */
-        private final CompletableFuture<Boolean> over = new CompletableFuture<>();
-
-        private final CompletableFuture<Void> drained = new CompletableFuture<>();
-        private final CompletableFuture<Void> leaseLost = new CompletableFuture<>();
-        private final CompletableFuture<Void> callbacksReturned = new CompletableFuture<>();
-        private boolean limited;
-        private boolean late;
-        private volatile boolean released;
-
-        Handover(Ballot ballot, long successor) {
-            this.ballot = ballot;
-            this.successor = successor;
-        }
-    }
 
     /** @param name empty for the leadership of the cluster */
     public LocalLeadership(String name, LeaseClock clock, Grantor grantor) {
@@ -147,8 +116,9 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
         CallbackQueue callbacks = new CallbackQueue(
                 context.callbacks(), StoppableCall.NEXT_TICK, context.settings().revokeTimeout(), log);
         lastCallbacks = callbacks;
+        HandoverRequests requests = new HandoverRequests(grantor, context, log);
         started = new Started(
-                context, callbacks, new HandoverRequests(grantor, context, log), new MemoryRetry(context.loop()::fail));
+                context, grantor, admissions, callbacks, requests, log, new MemoryRetry(context.loop()::fail));
     }
 
     /** Begins a tenure, whose lease has been published. Has no effect during a tenure. */
@@ -175,76 +145,15 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
 
     /** As {@link #beginHandover}, but waits for work without a timeout until {@link #limitHandover} is called. */
     public void beginUnlimitedHandover(Ballot ballot, long successor, String reason) {
-        Started current = started();
-        LeadershipContext context = current.context();
-        Handover begun = new Handover(ballot, successor);
-        handover = begun;
-        current.requests().handoverBegan(successor);
-        context.observer().handover(successor, log.named(reason), begun.over);
-        context.events().accept(NodeEvent.Kind.HANDOVER, log.named("a handover begins: " + reason));
-        admissions.stopFor(ballot);
-        admissions.closeWorkOn(ShutdownThreads::waitsForShutdown);
-        current.callbacks().drainUntil(CompletableFuture.anyOf(begun.drained, begun.leaseLost, begun.over));
-        CompletableFuture<Void> revoked = listeners.revoked(current.callbacks(), reason);
-        if (current.callbacks().threads().stream().anyMatch(ShutdownThreads::waitsForShutdown)) {
-            log.callbackEndsApplication();
-            revoked.complete(null);
-        }
-        CompletableFuture<Void> unused = revoked.thenRun(() -> begun.callbacksReturned.complete(null));
-        limitCallbacks(current, begun, context.settings().revokeTimeout());
-        unused = drained(ballot).thenRun(() -> begun.drained.complete(null));
-        unused = CompletableFuture.allOf(begun.callbacksReturned, begun.drained, grantor.readyToRelease())
-                .thenRun(() -> {
-                    begun.released = true;
-                    grantor.release(ballot, successor);
-                })
-                // Without the release this node would keep a lease under which it admits no work.
-                .exceptionally(failure -> {
-                    current.releaseFailure().report(failure);
-                    return null;
-                });
-    }
-
-    /** The revoke timeout begins again after each wait of the callbacks for running work. */
-    @SuppressWarnings("ReferenceEquality")
-    private void limitCallbacks(Started current, Handover running, Duration remaining) {
-        LeadershipContext context = current.context();
-        CompletableFuture<?> awaited = current.callbacks().awaitedWork();
-        boolean waits = !awaited.isDone();
-        Duration step = waits || remaining.compareTo(StoppableCall.TICK) > 0 ? StoppableCall.TICK : remaining;
-        context.limit(running.callbacksReturned.copy(), step, () -> {
-            if (waits || awaited != current.callbacks().awaitedWork()) {
-                limitCallbacks(current, running, context.settings().revokeTimeout());
-            } else if (!step.equals(remaining)) {
-                limitCallbacks(current, running, remaining.minus(step));
-            } else if (running.callbacksReturned.complete(null)) {
-                running.late = true;
-                log.callbackIsLate(context);
-            }
-        });
+        handover = new Handover(started(), ballot, successor);
+        handover.begin(reason, listeners, firstAwaited);
     }
 
     /** Starts the drain timeout of the handover in progress, if there is one without it. */
     public void limitHandover() {
         Started current = started();
-        Handover running = handover;
-        if (running != null && !running.limited) {
-            running.limited = true;
-            LeadershipContext context = current.context();
-            context.limit(running.drained, context.drainTimeout(), () -> {
-                if (current.equals(started)) {
-                    interruptLateWork(context, running);
-                }
-            });
-        }
-    }
-
-    /** The lease may have run out during the handover, and this node may lead again. That later work is not interrupted. */
-    private void interruptLateWork(LeadershipContext context, Handover running) {
-        List<String> interrupted = admissions.interruptRunning(running.ballot);
-        if (!interrupted.isEmpty()) {
-            running.late = true;
-            log.workIsLate(context, interrupted, !requestOfWork.isDone());
+        if (handover != null) {
+            handover.limitDrain(() -> current.equals(started), () -> !requestOfWork.isDone());
         }
     }
 
@@ -266,8 +175,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
             suspended = true;
             reportEnd(started(), tenure, reason);
             if (handover != null) {
-                handover.leaseLost.complete(null);
-                started().requests().answer(CompletableFuture.completedFuture(0L));
+                handover.leaseLost();
             }
         }
     }
@@ -293,13 +201,13 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
         }
         current.callbacks().endTenure();
         suspended = false;
-        endHandover(current);
+        endHandover();
     }
 
     private void reportEnd(Started current, Tenure tenure, String reason) {
         LeadershipContext context = current.context();
         CompletableFuture<Void> unused = listeners.suspended(current.callbacks(), reason);
-        if (context.settings().interruptsOnLoss() && (handover == null || !handover.released)) {
+        if (context.settings().interruptsOnLoss() && (handover == null || !handover.isReleased())) {
             current.callbacks().endTenure();
             List<String> interrupted = admissions.interruptRunning(tenure.ballot());
             if (!interrupted.isEmpty()) {
@@ -313,7 +221,9 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
         LeadershipContext context = current.context();
         if (tenure.equals(announced)) {
             CompletableFuture<Void> unused = context.bounded(
-                            drained(tenure.ballot()), context.settings().drainTimeout(), () -> {})
+                            admissions.drained(firstAwaited, tenure.ballot()),
+                            context.settings().drainTimeout(),
+                            () -> {})
                     .thenRun(() -> {
                         if (current.equals(started)) {
                             listeners.call(
@@ -357,12 +267,11 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
         }
     }
 
-    private void endHandover(Started current) {
+    private void endHandover() {
         Handover ended = handover;
         handover = null;
         if (ended != null) {
-            ended.over.complete(!ended.late);
-            current.requests().handoverEnded(grantor.nextLeader(ended.successor));
+            ended.end();
         }
     }
 
@@ -374,7 +283,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
         suspended = false;
         if (current != null) {
             CompletableFuture<Void> unused = listeners.revoked(current.callbacks(), reason);
-            endHandover(current);
+            endHandover();
             current.requests().close();
         }
     }
@@ -397,10 +306,6 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     /** Stops waiting for the work of tenures before this ballot. */
     public void ignoreWorkBefore(Ballot ballot) {
         firstAwaited = ballot;
-    }
-
-    private CompletableFuture<Void> drained(Ballot last) {
-        return admissions.drained(firstAwaited, last);
     }
 
     private Started started() {
