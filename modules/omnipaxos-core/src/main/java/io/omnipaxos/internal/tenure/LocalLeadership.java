@@ -8,6 +8,7 @@ import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.Listeners.Election;
+import io.omnipaxos.internal.tenure.TenureState.Phase;
 import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.internal.tenure.work.CallbackProgress;
 import io.omnipaxos.internal.tenure.work.StoppableCall;
@@ -63,17 +64,10 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     private @Nullable Handover handover;
     private Ballot firstAwaited = Ballot.NONE;
 
-    /** The last tenure that the listeners were told of. They see the end of no other. */
-    private @Nullable Tenure announced;
-
-    /** The tenure that has begun and not ended, whether or not its lease holds. */
-    private volatile @Nullable Tenure retained;
+    private volatile TenureState state = TenureState.NONE;
 
     /** The latest handover that leader-only work has requested. */
     private volatile CompletableFuture<Boolean> requestOfWork = CompletableFuture.completedFuture(false);
-
-    /** Whether the listeners were told that the lease of the retained tenure has run out. False without such a tenure. */
-    private boolean suspended;
 
     /** @param name empty for the leadership of the cluster */
     public LocalLeadership(String name, LeaseClock clock, Grantor grantor) {
@@ -123,9 +117,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
 
     /** Begins a tenure, whose lease has been published. Has no effect during a tenure. */
     public void elected(Tenure tenure) {
-        announced = tenure;
-        retained = tenure;
-        suspended = false;
+        state = new TenureState(Phase.WORKING, tenure);
         listeners.elected(started().callbacks(), tenure);
     }
 
@@ -170,9 +162,9 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
      * progress goes on, but whoever asked for it is told that this node no longer leads. Can be repeated.
      */
     public void suspend(String reason) {
-        Tenure tenure = retained;
-        if (tenure != null && !suspended) {
-            suspended = true;
+        Tenure tenure = state.tenure();
+        if (tenure != null && state.phase() == Phase.WORKING) {
+            state = state.in(Phase.SUSPENDED);
             reportEnd(started(), tenure, reason);
             if (handover != null) {
                 handover.leaseLost();
@@ -182,25 +174,25 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
 
     /** Elects a suspended tenure again if it admits work under the lease that has been published. Can be repeated. */
     public void resume() {
-        Tenure tenure = retained;
-        if (tenure != null && suspended && admitsWork()) {
+        Tenure tenure = state.tenure();
+        if (tenure != null && isSuspended() && admitsWork()) {
             elected(tenure);
         }
     }
 
     public boolean isSuspended() {
-        return suspended;
+        return state.phase() == Phase.SUSPENDED;
     }
 
     /** Ends a tenure, whose lease has been withdrawn, after a handover or because the lease was lost. */
     public void revoked(Tenure tenure, String reason) {
         Started current = started();
-        retained = null;
-        if (!suspended) {
+        boolean reported = isSuspended();
+        state = state.in(Phase.ENDED);
+        if (!reported) {
             reportEnd(current, tenure, reason);
         }
         current.callbacks().endTenure();
-        suspended = false;
         endHandover();
     }
 
@@ -219,7 +211,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
 
     private void reportEndOfWork(Started current, Tenure tenure) {
         LeadershipContext context = current.context();
-        if (tenure.equals(announced)) {
+        if (tenure.equals(state.tenure())) {
             CompletableFuture<Void> unused = context.bounded(
                             admissions.drained(firstAwaited, tenure.ballot()),
                             context.settings().drainTimeout(),
@@ -279,8 +271,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     public void abort(String reason) {
         Started current = started;
         admissions.publish(null);
-        retained = null;
-        suspended = false;
+        state = state.in(Phase.ENDED);
         if (current != null) {
             CompletableFuture<Void> unused = listeners.revoked(current.callbacks(), reason);
             endHandover();
@@ -396,8 +387,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
         if (held != null) {
             return held.fencingToken() == fencingToken ? LeaseState.HELD : LeaseState.ENDED;
         }
-        Tenure tenure = retained;
-        return tenure != null && tenure.fencingToken() == fencingToken ? LeaseState.SUSPENDED : LeaseState.ENDED;
+        return state.retains(fencingToken) ? LeaseState.SUSPENDED : LeaseState.ENDED;
     }
 
     @Override
@@ -448,8 +438,9 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
         CompletableFuture<Boolean> given = request(wanted, false, false, successor -> {
             // An earlier request may have caused this handover.
             grantor.expediteHandover();
-            if (announced != null && (wanted == 0 || wanted == successor)) {
-                grantor.successorChosen(announced, successor);
+            Tenure ending = state.tenure();
+            if (ending != null && (wanted == 0 || wanted == successor)) {
+                grantor.successorChosen(ending, successor);
             }
         });
         if (findFencingToken().isPresent()) {
