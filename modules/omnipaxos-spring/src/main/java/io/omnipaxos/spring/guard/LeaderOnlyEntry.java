@@ -1,0 +1,149 @@
+package io.omnipaxos.spring.guard;
+
+import io.omnipaxos.internal.checks.LeaderOnlyMethod;
+import io.omnipaxos.internal.concurrent.ClusterWaits;
+import io.omnipaxos.internal.guard.Suspensions;
+import io.omnipaxos.internal.lifecycle.PreparationWait;
+import io.omnipaxos.internal.lifecycle.Preparations;
+import io.omnipaxos.internal.lifecycle.PreparedBeans;
+import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.names.NamedWork;
+import io.omnipaxos.internal.tenure.LeadershipView;
+import io.omnipaxos.internal.tenure.work.AdmittedWork;
+import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.spring.guard.LeaderOnlyRefusals.Reason;
+import io.omnipaxos.spring.guard.LeaderOnlyRefusals.Refusal;
+import io.omnipaxos.spring.node.BeanLeadership;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Admits leader-only calls. A call may wait for a suspension to end, for the first election, and for elected callbacks. Thread-safe. */
+final class LeaderOnlyEntry {
+
+    private final LeadershipResolver leaderships;
+    private final Supplier<Preparations> preparations;
+
+    /** The scheduled methods of which a call is waiting for the first leader. */
+    private final Set<BeanMethod> waiting = ConcurrentHashMap.newKeySet();
+
+    LeaderOnlyEntry(LeadershipResolver leaderships, Supplier<Preparations> preparations) {
+        this.leaderships = leaderships;
+        this.preparations = preparations;
+    }
+
+    Admission admit(LeaderOnlyCall call, Leadership current) throws Refusal {
+        int abortedWaits = ClusterWaits.aborted();
+        try {
+            return Objects.requireNonNull(
+                    requestAdmission(call, current),
+                    "the Leadership bean returned null instead of an admission, as a mock does; use"
+                            + " @AutoConfigureTestLeadership of the test kit instead");
+        } catch (NotLeaderException refused) {
+            if (ClusterWaits.aborted() > abortedWaits) {
+                throw new Refusal(Reason.ABORTED_WAIT, ClusterWaits.REASON);
+            }
+            boolean stale = LeadershipView.of(current).admitsWork()
+                    && current.findFencingToken().isPresent();
+            throw new Refusal(stale ? Reason.EARLIER_TOKEN : Reason.NOT_LEADER, refused);
+        }
+    }
+
+    /** A timer, runner or listener waits for the first election, because all nodes would otherwise skip that call. */
+    private Admission requestAdmission(LeaderOnlyCall call, Leadership current) {
+        if (call.isBlocking()) {
+            // A call from running work is part of that work, which continues after a suspension.
+            current.findFencingToken().ifPresent(token -> Suspensions.await(() -> current.leaseState(token)));
+        }
+        try {
+            // A timer or a listener is called again after a refusal, but another caller's loop may end on it.
+            return call.method().begunByNode() ? LeadershipView.of(current).admitWork() : current.admit();
+        } catch (NotLeaderException refused) {
+            if (leaderships.cluster().get() instanceof BeanLeadership ofNode
+                    && call.method().begunByNode()
+                    && awaitFirstLeader(call, () -> ofNode.awaitFirstHolder(call.name(), current))
+                    && LeadershipView.of(current).admitsWork()) {
+                return current.admit();
+            }
+            throw refused;
+        }
+    }
+
+    /** Returns false at once where a timed call waits already: on virtual threads a fast schedule would run all of them at once. */
+    private boolean awaitFirstLeader(LeaderOnlyCall call, Runnable wait) {
+        if (!call.method().scheduled()) {
+            wait.run();
+            return true;
+        }
+        BeanMethod timed =
+                new BeanMethod(call.invocation().getThis(), call.invocation().getMethod());
+        if (!waiting.add(timed)) {
+            return false;
+        }
+        try {
+            wait.run();
+            return true;
+        } finally {
+            waiting.remove(timed);
+        }
+    }
+
+    /** Work of an earlier tenure must not obtain the current token by calling another method. */
+    boolean isWorkOfEarlierLeadership(Leadership current, Admission admission) {
+        OptionalLong surrounding = current.findFencingToken();
+        if (surrounding.isEmpty() || surrounding.getAsLong() == admission.fencingToken()) {
+            return false;
+        }
+        // In named work, the Leadership bean reports the token of that name.
+        return NamedWork.innermost(leaderships.named().get())
+                .filter(name -> !name.equals(current) && name.findFencingToken().equals(surrounding))
+                .isEmpty();
+    }
+
+    /** Blocks while elected callbacks delay the call. */
+    void awaitCallbacks(LeaderOnlyCall call, Admission admission) throws Refusal {
+        PreparationWait wait = preparationWait(call, admission);
+        try {
+            if (wait != null && !wait.await()) {
+                throw new Refusal(
+                        Reason.ABORTED_WAIT,
+                        "its thread was interrupted while it waited for the @OnLeaderElected methods");
+            }
+        } catch (NotLeaderException refused) {
+            throw new Refusal(Reason.NOT_LEADER, refused);
+        }
+    }
+
+    /** As {@link #awaitCallbacks}, for a reactive or suspending call. */
+    CompletableFuture<?> afterCallbacks(LeaderOnlyCall call, Admission admission) {
+        PreparationWait wait = preparationWait(call, admission);
+        return wait == null ? CompletableFuture.completedFuture(true) : wait.awaitAsync();
+    }
+
+    /** Returns null if the call need not wait. */
+    private @Nullable PreparationWait preparationWait(LeaderOnlyCall call, Admission admission) {
+        Object bean = call.invocation().getThis();
+        PreparedBeans beans = preparations.get().get(call.name());
+        long token = admission.fencingToken();
+        AdmittedWork work = beans.findUnprepared(bean, token, false) == null || Preparations.isCallbackThread()
+                ? null
+                : AdmittedWork.of(admission);
+        if (work == null) {
+            return null;
+        }
+        LeaderOnlyMethod method = call.method();
+        boolean entryPoint =
+                method.handler() || method.runner() || CallObserver.CURRENT.get() != null || call.isByTimer();
+        return new PreparationWait(
+                preparations.get(),
+                beans,
+                new PreparationWait.Call(
+                        call.describe(), bean, entryPoint, leaderships.get(call.name()), work.owner(), token));
+    }
+}
