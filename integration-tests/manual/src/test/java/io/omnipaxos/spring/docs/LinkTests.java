@@ -81,8 +81,8 @@ class LinkTests {
     void theIndexLinksToEveryPage() throws IOException {
         Page index = Page.read(Repository.file("docs/README.md"));
 
-        assertThat(Page.all().stream().map(Page::file))
-                .filteredOn(file -> file.startsWith(Repository.file("docs")) && !file.equals(index.file()))
+        assertThat(Page.manual().stream().map(Page::file))
+                .filteredOn(file -> !file.equals(index.file()))
                 .isSubsetOf(index.links().stream()
                         .filter(Page.Link::isRelative)
                         .map(index::resolve)

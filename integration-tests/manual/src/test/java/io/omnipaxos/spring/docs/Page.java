@@ -38,8 +38,19 @@ record Page(Path file, List<String> prose) {
         }
     }
 
-    /** The README, the changelog, the pages for contributors and everything below docs. */
+    /** The README, the changelog, the pages for contributors and the manual. */
     static List<Page> all() throws IOException {
+        List<Page> pages = new ArrayList<>(manual());
+        pages.add(read(ROOT.resolve("README.md")));
+        pages.add(read(ROOT.resolve("CHANGELOG.md")));
+        pages.add(read(ROOT.resolve(".github/CONTRIBUTING.md")));
+        pages.add(read(ROOT.resolve(".github/SECURITY.md")));
+        pages.add(read(ROOT.resolve("integration-tests/README.md")));
+        return pages;
+    }
+
+    /** Everything below docs, and the READMEs of the modules. */
+    static List<Page> manual() throws IOException {
         List<Page> pages = new ArrayList<>();
         try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             for (Path file : files.filter(file -> file.toString().endsWith(".md"))
@@ -48,10 +59,16 @@ record Page(Path file, List<String> prose) {
                 pages.add(read(file));
             }
         }
-        pages.add(read(ROOT.resolve("README.md")));
-        pages.add(read(ROOT.resolve("CHANGELOG.md")));
-        pages.add(read(ROOT.resolve(".github/CONTRIBUTING.md")));
-        pages.add(read(ROOT.resolve(".github/SECURITY.md")));
+        for (String parent : List.of("modules", "integration-tests")) {
+            try (Stream<Path> modules = Files.list(ROOT.resolve(parent))) {
+                for (Path file : modules.map(module -> module.resolve("README.md"))
+                        .filter(Files::exists)
+                        .sorted()
+                        .toList()) {
+                    pages.add(read(file));
+                }
+            }
+        }
         return pages;
     }
 

@@ -217,10 +217,8 @@ class ReadmeTests {
     private static List<String> blocksOfAllPages(String language) throws IOException {
         List<String> blocks = new ArrayList<>(blocks(README, language));
         assertThat(blocks(GETTING_STARTED, language)).as(language).isNotEmpty();
-        for (Page page : Page.all()) {
-            if (page.file().startsWith(DOCS)) {
-                blocks.addAll(blocks(page.file(), language));
-            }
+        for (Page page : Page.manual()) {
+            blocks.addAll(blocks(page.file(), language));
         }
         return blocks;
     }
