@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One request for a lock, until neither the log nor a slot has it. Except for the methods of
- * {@link FencedLock}, it is used under the monitor. The numbered rules are on the manual's page on lock slots.
+ * {@link FencedLock}, it is used under the monitor. The numbered rules are in this module's README.
  */
 final class LockClaim implements GrantedLock, SessionBound {
 

@@ -13,7 +13,7 @@ import java.util.concurrent.Future;
 
 /**
  * Puts the tokens that the application reads into the order of the log, which the tokens of slots have only for each key. See rule 10
- * on the manual's page on lock slots. Used under the monitor.
+ * in this module's README. Used under the monitor.
  */
 final class LockTokens {
 

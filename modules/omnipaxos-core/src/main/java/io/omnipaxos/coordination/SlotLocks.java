@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants uncontended locks in slots, and keeps the log from granting a key that a slot holds. The manual's page on lock slots has
+ * Grants uncontended locks in slots, and keeps the log from granting a key that a slot holds. This module's README has
  * the rules. Has no effect below their feature level. Used under the monitor.
  */
 final class SlotLocks {

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.PermissionDeniedDataAccessException;
 
 /**
- * The slot of a key as the fence of transactions in the cluster's own PostgreSQL database. See rule 8 on the manual's page on lock
- * slots.
+ * The slot of a key as the fence of transactions in the cluster's own PostgreSQL database. See rule 8 in the README of
+ * {@code omnipaxos-core}.
  *
  * @param held null if the log has granted the lock
  * @param prefix that of the tables of database mode; goes into SQL as it is
