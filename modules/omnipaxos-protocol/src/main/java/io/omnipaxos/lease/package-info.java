@@ -1,7 +1,7 @@
 /**
  * Time-bounded leadership: the grants that a node gives and holds, and the gate before every raise of the promise.
- * The papers and the reference implementation have no lease, handovers or observers. The manual's protocol rules
- * state the rules, and why two leases cannot overlap.
+ * The papers and the reference implementation have no lease, handovers or observers. This module's README
+ * states the rules, and why two leases cannot overlap.
  *
  * <ul>
  *   <li>Suspended time counts against the lease. The monotonic clock may not include it, so the clock with more

@@ -6,7 +6,7 @@
  * what a host sees: effects, messages, disks and clocks. Most of them check a premise of the safety argument rather than its
  * conclusion, because a broken premise shows after fewer disturbances.
  *
- * <p>The manual's verification page states what the searches cover.
+ * <p>This module's README states what the searches cover.
  */
 @NullMarked
 package io.omnipaxos.exploration;
