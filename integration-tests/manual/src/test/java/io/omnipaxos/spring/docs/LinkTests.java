@@ -46,6 +46,31 @@ class LinkTests {
 
     @ParameterizedTest
     @MethodSource("pages")
+    void leadsToNoHeadingThatOccursTwice(Page page) throws IOException {
+        List<String> ambiguous = new ArrayList<>();
+        for (Page.Link link : page.links()) {
+            if (link.isRelative() && isAmbiguous(page.resolve(link), link.anchor())) {
+                ambiguous.add(link.target());
+            }
+        }
+        assertThat(ambiguous).as("what %s links to", page.file()).isEmpty();
+    }
+
+    private static boolean isAmbiguous(Path file, String anchor) throws IOException {
+        return Files.exists(file)
+                && file.toString().endsWith(".md")
+                && Page.read(file).ambiguousAnchors().contains(anchor);
+    }
+
+    @Test
+    void eachAnchorOfARepeatedHeadingIsAmbiguous() {
+        Page page = new Page(Path.of("CHANGELOG.md"), List.of("## Two", "### Fixes", "## One", "### Fixes"));
+
+        assertThat(page.ambiguousAnchors()).containsExactly("fixes", "fixes-1");
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
     void namesMethodsThatTheirFilesHave(Page page) throws IOException {
         List<String> missing = new ArrayList<>();
         for (Page.Link link : page.links()) {

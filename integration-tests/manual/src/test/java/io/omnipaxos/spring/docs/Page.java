@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -106,11 +107,29 @@ record Page(Path file, List<String> prose) {
 
     /** The anchors of the headings, as GitHub makes them. */
     Set<String> anchors() {
-        Map<String, Integer> counts = new HashMap<>();
+        return anchorsOf(headings());
+    }
+
+    /** The anchors of headings that occur more than once. Each leads elsewhere when such a heading is added above it. */
+    Set<String> ambiguousAnchors() {
+        List<String> headings = headings();
+        return anchorsOf(headings.stream()
+                .filter(heading -> Collections.frequency(headings, heading) > 1)
+                .toList());
+    }
+
+    /** Each as its anchor, without the number of a repeated one. */
+    private List<String> headings() {
         return prose.stream()
                 .map(HEADING::matcher)
                 .filter(heading -> heading.matches())
                 .map(heading -> anchor(heading.group(1)))
+                .toList();
+    }
+
+    private static Set<String> anchorsOf(List<String> headings) {
+        Map<String, Integer> counts = new HashMap<>();
+        return headings.stream()
                 .map(anchor -> {
                     int earlier = counts.merge(anchor, 1, Integer::sum) - 1;
                     return earlier == 0 ? anchor : anchor + "-" + earlier;
