@@ -373,7 +373,7 @@ final class NamedLeadership implements Grantor {
                 lose(reason);
             } else {
                 stopAdmitting();
-                awake.beginUnlimitedHandover(ending.ballot(), successor, reason);
+                awake.beginHandover(ending.ballot(), successor, reason);
                 notifyWatchers();
             }
         }

@@ -318,8 +318,8 @@ enum Mutation {
             "host.now()"),
     SESSION_NAME_RELEASED_BEFORE_THE_DRAIN(
             "coordination/NamedLeadership",
-            "awake.beginUnlimitedHandover(ending.ballot(), successor, reason);",
-            "awake.beginUnlimitedHandover(ending.ballot(), successor, reason); release(ending.ballot(), 0);"),
+            "awake.beginHandover(ending.ballot(), successor, reason);",
+            "awake.beginHandover(ending.ballot(), successor, reason); release(ending.ballot(), 0);"),
     SESSION_FORGOTTEN_NAME_NOT_WITHDRAWN("coordination/Names", "undeclare(declare(name).name);", ""),
     SESSION_RELEASED_NAME_RESUMED(
             "coordination/NamedLeadership", "session != null && token > endedToken", "session != null && token != 0"),

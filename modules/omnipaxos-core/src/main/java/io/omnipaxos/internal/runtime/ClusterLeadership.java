@@ -176,7 +176,7 @@ public final class ClusterLeadership implements Grantor {
     public void beginHandover(Ballot ballot, long successor, String reason) {
         takenOver.complete(null);
         takenOver = successor == 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
-        local.beginUnlimitedHandover(ballot, successor, reason);
+        local.beginHandover(ballot, successor, reason);
         if (sparesRunsUntilNanos == null) {
             local.limitHandover();
         }

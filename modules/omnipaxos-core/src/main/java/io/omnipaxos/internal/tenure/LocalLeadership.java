@@ -8,7 +8,6 @@ import io.omnipaxos.internal.concurrent.MemoryRetry;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
 import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.Listeners.Election;
-import io.omnipaxos.internal.tenure.TenureState.Phase;
 import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.internal.tenure.work.CallbackProgress;
 import io.omnipaxos.internal.tenure.work.StoppableCall;
@@ -64,10 +63,30 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     private @Nullable Handover handover;
     private Ballot firstAwaited = Ballot.NONE;
 
-    private volatile TenureState state = TenureState.NONE;
+    private volatile TenureState state = new TenureState(Phase.ENDED, null);
 
     /** The latest handover that leader-only work has requested. */
     private volatile CompletableFuture<Boolean> requestOfWork = CompletableFuture.completedFuture(false);
+
+    private enum Phase {
+        WORKING,
+        /** The listeners were told that the lease has run out. The tenure may resume with the same token. */
+        SUSPENDED,
+        ENDED
+    }
+
+    /** The last tenure that the listeners were told of, if any, and its phase. A {@link Handover} has its own state. */
+    private record TenureState(Phase phase, @Nullable Tenure tenure) {
+
+        TenureState in(Phase next) {
+            return new TenureState(next, tenure);
+        }
+
+        /** Returns whether the tenure with this token has begun and not ended, whether or not its lease holds. */
+        boolean retains(long token) {
+            return phase != Phase.ENDED && tenure != null && tenure.fencingToken() == token;
+        }
+    }
 
     /** @param name empty for the leadership of the cluster */
     public LocalLeadership(String name, LeaseClock clock, Grantor grantor) {
@@ -126,17 +145,11 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     }
 
     /**
-     * Begins a handover. Work that outlasts the drain timeout is interrupted.
+     * Begins a handover. It waits for work without a timeout until {@link #limitHandover} is called.
      *
      * @param successor the pid of the node that is asked to take over, or 0
      */
     public void beginHandover(Ballot ballot, long successor, String reason) {
-        beginUnlimitedHandover(ballot, successor, reason);
-        limitHandover();
-    }
-
-    /** As {@link #beginHandover}, but waits for work without a timeout until {@link #limitHandover} is called. */
-    public void beginUnlimitedHandover(Ballot ballot, long successor, String reason) {
         handover = new Handover(started(), ballot, successor);
         handover.begin(reason, listeners, firstAwaited);
     }
@@ -212,10 +225,9 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     private void reportEndOfWork(Started current, Tenure tenure) {
         LeadershipContext context = current.context();
         if (tenure.equals(state.tenure())) {
+            CompletableFuture<Void> drained = admissions.drained(firstAwaited, tenure.ballot());
             CompletableFuture<Void> unused = context.bounded(
-                            admissions.drained(firstAwaited, tenure.ballot()),
-                            context.settings().drainTimeout(),
-                            () -> {})
+                            drained, context.settings().drainTimeout(), () -> {})
                     .thenRun(() -> {
                         if (current.equals(started)) {
                             listeners.call(
@@ -461,16 +473,12 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
 
     /** As {@link #resign()}, but a refusal is not logged, so that the caller can repeat the request. Thread-safe. */
     public CompletableFuture<Boolean> offer() {
-        return request(0, false, true);
+        return request(0, false, true, successor -> {});
     }
 
     /** As {@link #offer()}, even without a successor, and also if admission has already stopped. Thread-safe. */
     public CompletableFuture<Boolean> leave() {
-        return request(0, true, true);
-    }
-
-    private CompletableFuture<Boolean> request(long successor, boolean evenIfNobodyFollows, boolean quiet) {
-        return request(successor, evenIfNobodyFollows, quiet, actual -> {});
+        return request(0, true, true, successor -> {});
     }
 
     private CompletableFuture<Boolean> request(
@@ -534,7 +542,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     public CompletableFuture<Boolean> renew(long token) {
         return hasEnded(token)
                 ? CompletableFuture.completedFuture(true)
-                : request(grantor.pid(), false, true).thenApply(handedOver -> hasEnded(token));
+                : request(grantor.pid(), false, true, successor -> {}).thenApply(handedOver -> hasEnded(token));
     }
 
     private boolean hasEnded(long token) {

@@ -182,6 +182,7 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
             leadership.handoverRefused("this node does not lead");
         } else {
             leadership.beginHandover(held.ballot(), successor, handoverReason(successor));
+            leadership.limitHandover();
         }
     }
 
