@@ -49,6 +49,7 @@ class BundleTests {
             "io/omnipaxos/spring/guard/Refusal.class",
             "io/omnipaxos/spring/guard/RunOnceRefusal.class",
             "io/omnipaxos/spring/guard/SelfCalls.class",
+            "io/omnipaxos/spring/guard/SkipWarnings.class",
             "io/omnipaxos/spring/guard/Supertypes.class",
             "io/omnipaxos/spring/guard/TaskChecks.class",
             "io/omnipaxos/spring/guard/UnfinishedResult.class",

@@ -13,7 +13,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A leader-only call from its admission until its work ends. Thread-safe. */
@@ -27,29 +26,11 @@ final class AdmittedCall implements GuardedCall {
     private volatile @Nullable Runnable endOfUnit;
     private volatile Runnable onClose = () -> {};
 
-    private AdmittedCall(Admission admission, CallObserver observer, ObjLongConsumer<Throwable> failures) {
+    /** @param failures receives the work's failure and token while it is still admitted */
+    AdmittedCall(Admission admission, CallObserver observer, ObjLongConsumer<Throwable> failures) {
         this.admission = admission;
         this.failures = failures;
         this.observer = observer;
-    }
-
-    /**
-     * Returns null if the call is skipped. The observer learns of that, and of a rejection.
-     *
-     * @param admissions returns null to skip the call, and throws to reject it
-     * @param failures receives the work's failure and token while it is still admitted
-     */
-    static @Nullable AdmittedCall of(
-            CallObserver observer, Supplier<@Nullable Admission> admissions, ObjLongConsumer<Throwable> failures) {
-        Admission admission = null;
-        try {
-            admission = admissions.get();
-            return admission == null ? null : new AdmittedCall(admission, observer, failures);
-        } finally {
-            if (admission == null) {
-                observer.refused();
-            }
-        }
     }
 
     /** Does the work on this thread. The call ends with it, or with the stage that it returns. */

@@ -1,6 +1,5 @@
 package io.omnipaxos.spring.guard;
 
-import io.omnipaxos.internal.checks.LeaderOnlyMethod;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.guard.Suspensions;
 import io.omnipaxos.internal.lifecycle.PreparationWait;
@@ -137,9 +136,10 @@ final class LeaderOnlyEntry {
         if (work == null) {
             return null;
         }
-        LeaderOnlyMethod method = call.method();
-        boolean entryPoint =
-                method.handler() || method.runner() || CallObserver.CURRENT.get() != null || call.isByTimer();
+        boolean entryPoint = call.method().handler()
+                || call.method().runner()
+                || CallObserver.CURRENT.get() != null
+                || call.isByTimer();
         return new PreparationWait(
                 preparations.get(),
                 beans,

@@ -42,7 +42,6 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final Supplier<CallFencing> fencing;
     private final Supplier<Timers> timers;
     private final Supplier<Preparations> preparations;
-    private final SkipWarnings warnings = new SkipWarnings();
     private final DirectJobCalls directCalls = new DirectJobCalls();
     private final LeaderOnlyEntry entry;
     private final LeaderOnlyRefusals refusals;
@@ -63,7 +62,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         this.timers = timers;
         this.preparations = preparations;
         this.entry = new LeaderOnlyEntry(leaderships, preparations);
-        this.refusals = new LeaderOnlyRefusals(calls, warnings);
+        this.refusals = new LeaderOnlyRefusals(calls);
     }
 
     @Override
@@ -115,21 +114,29 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         if (!retry && observer instanceof JobRun run) {
             MethodEntry.reportTo(run.progress(), Guard.LEADER_ONLY, invocation);
         }
-        AdmittedCall begun = AdmittedCall.of(
-                observer, () -> admitOrRefuse(call, observer), (failure, token) -> failed(call, token, failure));
-        if (begun != null && call.method().scheduled() && !retry) {
-            begun.onClose(directCalls.enter(invocation, observer, () -> warnings.overlappingCall(call.describe())));
+        Admission admission = admitOrRefuse(call, observer);
+        if (admission == null) {
+            return null;
+        }
+        AdmittedCall begun = new AdmittedCall(admission, observer, (failure, token) -> failed(call, token, failure));
+        if (call.method().scheduled() && !retry) {
+            begun.onClose(directCalls.enter(invocation, observer, () -> refusals.warnOfOverlap(call.describe())));
         }
         return begun;
     }
 
     private @Nullable Admission admitOrRefuse(LeaderOnlyCall call, CallObserver observer) {
+        Admission admission = null;
         try {
-            return isMuted(call) ? null : admitAndWait(call, observer);
+            admission = isMuted(call) ? null : admitAndWait(call, observer);
         } catch (Refusal refusal) {
             refusals.skipOrReject(call, refusal);
-            return null;
+        } finally {
+            if (admission == null) {
+                observer.refused();
+            }
         }
+        return admission;
     }
 
     private Admission admitAndWait(LeaderOnlyCall call, CallObserver observer) throws Refusal {
@@ -192,7 +199,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                     .get()
                     .currentName()
                     .filter(KeyNames::isInternal)
-                    .ifPresent(name -> warnings.calledByKey(call.describe(), KeyNames.placementOf(name)));
+                    .ifPresent(name -> refusals.warnOfCallByKey(call.describe(), KeyNames.placementOf(name)));
         }
     }
 

@@ -3,10 +3,19 @@ package io.omnipaxos.spring.guard;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.guard.LeaderOnlyCalls.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Skips or rejects the leader-only calls that may not run, and warns if that can lose work. Thread-safe. */
+/** Skips or rejects the leader-only calls that may not run, and warns of calls that can lose or repeat work. Thread-safe. */
 final class LeaderOnlyRefusals {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderOnlyInterceptor.class);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
 
     enum Reason {
         NOT_LEADER,
@@ -35,12 +44,11 @@ final class LeaderOnlyRefusals {
     }
 
     private final Supplier<LeaderOnlyCalls> calls;
-    private final SkipWarnings warnings;
+    private final Map<List<String>, Long> lastWarnings = new ConcurrentHashMap<>();
     private final UnrecordedTimers unrecordedTimers = new UnrecordedTimers();
 
-    LeaderOnlyRefusals(Supplier<LeaderOnlyCalls> calls, SkipWarnings warnings) {
+    LeaderOnlyRefusals(Supplier<LeaderOnlyCalls> calls) {
         this.calls = calls;
-        this.warnings = warnings;
     }
 
     /** Returns if the call is skipped, and throws {@link NotLeaderException} if it is rejected. */
@@ -66,12 +74,77 @@ final class LeaderOnlyRefusals {
             throw rejected;
         }
         calls.get().add(Outcome.SKIPPED);
-        if (!byTimer && refusal.reason == Reason.EARLIER_TOKEN) {
-            warnings.earlierLeadership(method);
-        } else if (!byTimer && call.method().skippedForTimers()) {
-            warnings.directCall(method, message);
+        if (!byTimer) {
+            warnOfLostWork(call, method, refusal);
         }
-        warnings.skipped(
+        logSkipped(
                 method, message, QuartzStore.isShared(arguments), call.method().runner());
+    }
+
+    private void warnOfLostWork(LeaderOnlyCall call, String method, Refusal refusal) {
+        boolean stale = refusal.reason == Reason.EARLIER_TOKEN;
+        if (stale && isDue("earlier", method)) {
+            LOGGER.warn(
+                    "Skipped {} although this node leads, because its caller has the token of an earlier leadership. If the"
+                            + " caller is a recurring task, such as a Flux.interval or a polling loop, it is skipped each time:"
+                            + " start it within WorkContext.empty().wrap(...), or stop it when the leadership ends",
+                    method);
+        } else if (!stale && call.method().skippedForTimers() && isDue("direct", method)) {
+            LOGGER.warn(
+                    "Skipped a direct call of {}, and no other node runs it instead: {}. To run the job from any node, call"
+                            + " ScheduledJobs.requestRun. To let the call fail, use @LeaderOnly(otherwise = REJECT). To send a"
+                            + " request to the leader, put @LeaderOnly(otherwise = FORWARD) on its handler method. If every node"
+                            + " makes this call, state otherwise = SKIP",
+                    method,
+                    refusal.refused.getMessage());
+        }
+    }
+
+    /** Logs each skipped call, at a level that depends on whether another node runs it. */
+    private static void logSkipped(String method, String reason, boolean clusteredQuartz, boolean runner) {
+        if (clusteredQuartz) {
+            LOGGER.warn(
+                    "Skipped {}, and no other node runs it: {}. The Quartz job store is clustered, so each run"
+                            + " is already assigned to one node: remove @LeaderOnly from the job",
+                    method,
+                    reason);
+        } else if (runner) {
+            LOGGER.info(
+                    "Skipped {}: {}. In a rolling update, no node runs a leader-only runner: use @RunOnce for work"
+                            + " that one node must do",
+                    method,
+                    reason);
+        } else {
+            LOGGER.debug("Skipped {}: {}", method, reason);
+        }
+    }
+
+    void warnOfOverlap(String method) {
+        if (isDue("overlap", method)) {
+            LOGGER.warn(
+                    "A direct call of {} overlaps a scheduled run, because @LeaderOnly is not a lock, and preventOverlap applies only to"
+                            + " runs. Call ScheduledJobs.requestRun instead, or add @Exclusive to refuse the second call."
+                            + " Ignore this if the method has a lock of its own",
+                    method);
+        }
+    }
+
+    void warnOfCallByKey(String method, String job) {
+        if (isDue("key", method)) {
+            LOGGER.warn(
+                    "The keyed job {} calls the leader-only method {}. Its keys run on all nodes, so the call is rejected or"
+                            + " skipped on those that do not lead. Remove @LeaderOnly: the handler already runs under the"
+                            + " token of its key",
+                    job,
+                    method);
+        }
+    }
+
+    /** Each kind of warning is logged at most every ten minutes for each method. */
+    private boolean isDue(String kind, String method) {
+        List<String> key = List.of(kind, method);
+        long now = System.nanoTime();
+        Long last = lastWarnings.putIfAbsent(key, now);
+        return last == null || (now - last >= WARNING_INTERVAL.toNanos() && lastWarnings.replace(key, last, now));
     }
 }
