@@ -3,18 +3,10 @@ package io.omnipaxos.internal.database;
 import io.omnipaxos.apply.Session;
 import io.omnipaxos.database.ClusterView;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.concurrent.ResumeWatch;
-import io.omnipaxos.internal.runtime.FeatureLevels;
 import io.omnipaxos.internal.runtime.NodeRuntime;
-import io.omnipaxos.internal.runtime.SessionExpiry;
+import io.omnipaxos.internal.runtime.NodeSessions;
 import io.omnipaxos.internal.slots.Slots;
-import io.omnipaxos.internal.tenure.Eligibility;
-import io.omnipaxos.node.Committed;
-import io.omnipaxos.node.NodeEvent;
-import io.omnipaxos.node.NodeObserver;
-import io.omnipaxos.node.SessionLog;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -24,37 +16,19 @@ import org.jspecify.annotations.Nullable;
  * Sessions in database mode. A session belongs to the row that its replica renews anyway, and shares that row's lease. Any
  * replica closes it once the row is gone. Thread-safe.
  */
-final class DatabaseSessions implements SessionLog, Eligibility.Provider, ResumeWatch.Source {
+final class DatabaseSessions extends NodeSessions {
 
-    private final NodeRuntime runtime;
     private final Duration duration;
-    private final FeatureLevels features;
-    private final NodeObserver observer;
-    private final SessionExpiry expiry;
     private final Supplier<ClusterView> cluster;
     private final LongConsumer poll;
     private final @Nullable Slots slots;
 
     DatabaseSessions(NodeRuntime runtime, Supplier<ClusterView> cluster, LongConsumer poll, @Nullable Slots slots) {
+        super(runtime);
         this.slots = slots;
         this.poll = poll;
-        this.runtime = runtime;
         this.duration = runtime.node().settings().leaseDuration();
-        this.features = runtime.features();
-        this.observer = runtime.observer();
-        this.expiry =
-                new SessionExpiry(runtime.state(), features, runtime.node().host());
         this.cluster = cluster;
-    }
-
-    @Override
-    public boolean isResuming() {
-        return runtime.isResuming();
-    }
-
-    @Override
-    public Eligibility eligibility() {
-        return runtime.node().leadership().eligibility();
     }
 
     @Override
@@ -64,18 +38,8 @@ final class DatabaseSessions implements SessionLog, Eligibility.Provider, Resume
     }
 
     @Override
-    public NodeObserver observer() {
-        return observer;
-    }
-
-    @Override
     public Duration duration(Duration configured) {
         return duration;
-    }
-
-    @Override
-    public CompletableFuture<Committed> append(int service, byte[] command) {
-        return features.append(service, command, 0);
     }
 
     @Override
@@ -92,16 +56,6 @@ final class DatabaseSessions implements SessionLog, Eligibility.Provider, Resume
     @SuppressWarnings("deprecation")
     public @Nullable Slots slots() {
         return slots;
-    }
-
-    @Override
-    public CompletableFuture<?> readBarrier() {
-        return runtime.readBarrier();
-    }
-
-    @Override
-    public void lockReleasedByForce(String description) {
-        runtime.node().view().happened(NodeEvent.Kind.LOCK_RELEASE, description);
     }
 
     @Override

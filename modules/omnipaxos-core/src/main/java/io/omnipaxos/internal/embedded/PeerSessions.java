@@ -6,11 +6,8 @@ import io.omnipaxos.apply.Session;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.concurrent.ResumeWatch;
-import io.omnipaxos.internal.runtime.FeatureLevels;
 import io.omnipaxos.internal.runtime.NodeRuntime;
-import io.omnipaxos.internal.runtime.SessionExpiry;
-import io.omnipaxos.internal.tenure.Eligibility;
+import io.omnipaxos.internal.runtime.NodeSessions;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.Envelope;
@@ -18,10 +15,7 @@ import io.omnipaxos.message.LearningMessage.SessionAges;
 import io.omnipaxos.message.LearningMessage.SessionRenewal;
 import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.Message;
-import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.Host;
-import io.omnipaxos.node.NodeEvent;
-import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.SessionLog;
 import io.omnipaxos.transport.Transport;
@@ -63,23 +57,19 @@ import org.jspecify.annotations.Nullable;
  * or not the previous lease had run out, and the argument above covers the new lease. Leaders of earlier releases
  * confirm by the same rule; they only count an outage against the session, and so may close it sooner.
  */
-final class PeerSessions implements SessionLog, Eligibility.Provider, ResumeWatch.Source {
+final class PeerSessions extends NodeSessions {
 
-    private final NodeRuntime runtime;
     private final NodeSettings settings;
     private final Host host;
     private final ReplicaView view;
     private final Admissions admissions;
     private final NodeLoop loop;
     private final Transport transport;
-    private final FeatureLevels features;
     private final AppliedState state;
-    private final SessionExpiry expiry;
     private final StoppingPeers shutdown;
     private final LongSupplier appliedIndex;
     private final BooleanSupplier stalled;
     private final LaggingDiskWatch disk;
-    private final NodeObserver observer;
     private final long owner;
 
     private @Nullable Renewing renewing;
@@ -104,42 +94,24 @@ final class PeerSessions implements SessionLog, Eligibility.Provider, ResumeWatc
             BooleanSupplier stalled,
             LaggingDiskWatch disk,
             long owner) {
-        this.runtime = runtime;
+        super(runtime);
         this.settings = runtime.node().settings();
         this.host = runtime.node().host();
         this.view = view;
         this.admissions = runtime.node().leadership().admissions();
         this.loop = loop;
         this.transport = transport;
-        this.features = runtime.features();
         this.state = runtime.state();
-        this.expiry = new SessionExpiry(state, features, host);
         this.shutdown = new StoppingPeers(runtime, view, expiry, transport, this::send);
         this.appliedIndex = appliedIndex;
         this.stalled = stalled;
         this.disk = disk;
-        this.observer = runtime.observer();
         this.owner = owner;
-    }
-
-    @Override
-    public boolean isResuming() {
-        return runtime.isResuming();
-    }
-
-    @Override
-    public Eligibility eligibility() {
-        return runtime.node().leadership().eligibility();
     }
 
     @Override
     public long owner() {
         return owner;
-    }
-
-    @Override
-    public NodeObserver observer() {
-        return observer;
     }
 
     @Override
@@ -161,21 +133,6 @@ final class PeerSessions implements SessionLog, Eligibility.Provider, ResumeWatc
     @Override
     public Duration duration(Duration configured) {
         return configured;
-    }
-
-    @Override
-    public CompletableFuture<Committed> append(int service, byte[] command) {
-        return features.append(service, command, 0);
-    }
-
-    @Override
-    public CompletableFuture<?> readBarrier() {
-        return runtime.readBarrier();
-    }
-
-    @Override
-    public void lockReleasedByForce(String description) {
-        runtime.node().view().happened(NodeEvent.Kind.LOCK_RELEASE, description);
     }
 
     @Override
