@@ -1,15 +1,13 @@
 package io.omnipaxos.apply;
 
+import io.omnipaxos.internal.service.DataWriter;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LeadershipEntry;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.statemachine.AppliedSessions;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 
 /**
  * Says which entries of the log are given to the state machine: a command that is no repetition, and on behalf of no
@@ -69,16 +67,11 @@ public final class CommandFilter {
     }
 
     byte[] toBytes(byte format) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream target = new DataOutputStream(bytes);
-        try {
+        return DataWriter.bytes(target -> {
             target.writeByte(format);
             target.writeLong(newestToken);
             sessions.writeTo(target);
-        } catch (IOException inMemory) {
-            throw new UncheckedIOException(inMemory);
-        }
-        return bytes.toByteArray();
+        });
     }
 
     /** Judges the next entry. */

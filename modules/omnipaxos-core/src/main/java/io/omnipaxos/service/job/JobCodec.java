@@ -1,6 +1,9 @@
 package io.omnipaxos.service.job;
 
+import static io.omnipaxos.internal.service.DataWriter.writeLongs;
+
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.service.DataWriter;
 import io.omnipaxos.service.job.JobCommand.Adopt;
 import io.omnipaxos.service.job.JobCommand.Advance;
 import io.omnipaxos.service.job.JobCommand.Cancel;
@@ -15,12 +18,9 @@ import io.omnipaxos.service.job.JobCommand.Start;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,10 +59,6 @@ final class JobCodec {
 
     private JobCodec() {}
 
-    interface Writer {
-        void writeTo(DataOutput out) throws IOException;
-    }
-
     private interface Reader<T> {
         T readFrom(DataInput in) throws IOException;
     }
@@ -93,19 +89,9 @@ final class JobCodec {
         }
     }
 
-    static byte[] bytes(Writer writer) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            writer.writeTo(new DataOutputStream(bytes));
-        } catch (IOException textTooLong) {
-            throw new UncheckedIOException(textTooLong);
-        }
-        return bytes.toByteArray();
-    }
-
     /** A command is the job's name, one byte for its kind, and its components. */
     static byte[] encode(String job, JobCommand command) {
-        return bytes(out -> {
+        return DataWriter.bytes(out -> {
             out.writeUTF(job);
             write(command, out);
         });
@@ -407,12 +393,6 @@ final class JobCodec {
 
     private static Turn readTurn(DataInput in) throws IOException {
         return new Turn(in.readLong(), in.readLong());
-    }
-
-    private static void writeLongs(DataOutput out, long... values) throws IOException {
-        for (long value : values) {
-            out.writeLong(value);
-        }
     }
 
     private static void writeOptional(@Nullable String text, DataOutput out) throws IOException {

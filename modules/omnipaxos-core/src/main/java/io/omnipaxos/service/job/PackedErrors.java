@@ -1,5 +1,6 @@
 package io.omnipaxos.service.job;
 
+import io.omnipaxos.internal.service.DataWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -54,7 +55,7 @@ final class PackedErrors {
         if (errors.isEmpty()) {
             return NONE;
         }
-        byte[] plain = JobCodec.bytes(out -> {
+        byte[] plain = DataWriter.bytes(out -> {
             for (String error : errors) {
                 out.writeUTF(error);
             }
@@ -80,7 +81,7 @@ final class PackedErrors {
     private int dictionaryFor(String error) {
         String kind = error.substring(0, Math.min(error.length(), error.indexOf(':') + 1 + KIND_CHARACTERS));
         if (kinds.size() < MAX_DICTIONARIES && kinds.putIfAbsent(kind, kinds.size()) == null) {
-            dictionaries.add(JobCodec.bytes(out -> out.writeUTF(error)));
+            dictionaries.add(DataWriter.bytes(out -> out.writeUTF(error)));
         }
         return kinds.getOrDefault(kind, 0);
     }

@@ -1,6 +1,7 @@
 package io.omnipaxos.service.session;
 
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.service.DataWriter;
 import io.omnipaxos.internal.service.LockEntry;
 import io.omnipaxos.service.session.SessionCommand.RecordLock;
 import io.omnipaxos.service.session.SessionCommand.RevokeLock;
@@ -417,20 +418,20 @@ public final class LockTable {
         out.writeInt(locks.size());
         for (Lock lock : locks.values()) {
             out.writeUTF(lock.key);
-            SessionCodec.writeLongs(out, lock.keepUntilMillis, lock.holder == null ? 0 : lock.assignment);
+            DataWriter.writeLongs(out, lock.keepUntilMillis, lock.holder == null ? 0 : lock.assignment);
             if (lock.holder != null) {
-                SessionCodec.writeLongs(out, lock.holder.session(), lock.holder.number());
+                DataWriter.writeLongs(out, lock.holder.session(), lock.holder.number());
             }
             out.writeInt(lock.waiters().size());
             for (Map.Entry<Request, Long> waiter : lock.waiters().entrySet()) {
-                SessionCodec.writeLongs(
+                DataWriter.writeLongs(
                         out, waiter.getKey().session(), waiter.getKey().number(), waiter.getValue());
             }
             if (level3) {
                 out.writeBoolean(lock.revoked);
                 out.writeBoolean(lock.recorded);
                 if (lock.recorded) {
-                    SessionCodec.writeLongs(out, lock.token, lock.sinceMillis);
+                    DataWriter.writeLongs(out, lock.token, lock.sinceMillis);
                 }
             }
         }

@@ -1,6 +1,7 @@
 package io.omnipaxos.service.session;
 
 import io.omnipaxos.apply.Session;
+import io.omnipaxos.internal.service.DataWriter;
 import io.omnipaxos.service.session.SessionCommand.Candidacy;
 import io.omnipaxos.service.session.SessionCommand.NameUpdate;
 import java.io.DataInput;
@@ -175,7 +176,7 @@ public final class NameTable {
             Name name = entry.getValue();
             Assignment assignment = Objects.requireNonNull(name.assignment);
             out.writeUTF(entry.getKey());
-            SessionCodec.writeLongs(out, assignment.session(), assignment.token());
+            DataWriter.writeLongs(out, assignment.session(), assignment.token());
             out.writeBoolean(assignment.pinned());
             out.writeInt(name.candidates.bySession.size());
             for (Map.Entry<Long, Candidacy> candidate : name.candidates.bySession.entrySet()) {

@@ -1,6 +1,9 @@
 package io.omnipaxos.service.session;
 
+import static io.omnipaxos.internal.service.DataWriter.writeLongs;
+
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.service.DataWriter;
 import io.omnipaxos.service.session.SessionCommand.Candidacy;
 import io.omnipaxos.service.session.SessionCommand.Close;
 import io.omnipaxos.service.session.SessionCommand.LockAction;
@@ -12,13 +15,10 @@ import io.omnipaxos.service.session.SessionCommand.Sweep;
 import io.omnipaxos.service.session.SessionCommand.UpdateLock;
 import io.omnipaxos.service.session.SessionCommand.UpdateNames;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,20 +37,6 @@ final class SessionCodec {
 
     private SessionCodec() {}
 
-    interface Writer {
-        void writeTo(DataOutput out) throws IOException;
-    }
-
-    static byte[] bytes(Writer writer) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
-        try {
-            writer.writeTo(new DataOutputStream(bytes));
-        } catch (IOException inMemory) {
-            throw new UncheckedIOException(inMemory);
-        }
-        return bytes.toByteArray();
-    }
-
     static int requiredLevel(byte[] payload) {
         return switch (payload.length > 0 ? payload[0] : 0) {
             case RECORD_LOCK -> Services.LOCK_SLOTS_LEVEL;
@@ -60,7 +46,7 @@ final class SessionCodec {
     }
 
     static byte[] encode(SessionCommand command) {
-        return bytes(out -> write(command, out));
+        return DataWriter.bytes(out -> write(command, out));
     }
 
     private static void write(SessionCommand command, DataOutput out) throws IOException {
@@ -145,12 +131,6 @@ final class SessionCodec {
                     in.readBoolean()));
         }
         return updates;
-    }
-
-    static void writeLongs(DataOutput out, long... values) throws IOException {
-        for (long value : values) {
-            out.writeLong(value);
-        }
     }
 
     static void writeConstant(DataOutput out, Enum<?> constant) throws IOException {

@@ -3,6 +3,7 @@ package io.omnipaxos.service.session;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.apply.Session;
 import io.omnipaxos.apply.SessionState;
+import io.omnipaxos.internal.service.DataWriter;
 import io.omnipaxos.internal.service.FeatureLevelAware;
 import io.omnipaxos.log.Command;
 import java.io.ByteArrayInputStream;
@@ -175,7 +176,7 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
     /** Needs no monitor, because only the calling thread changes the state. */
     @Override
     public Snapshot snapshot() {
-        byte[] bytes = SessionCodec.bytes(this::writeTo);
+        byte[] bytes = DataWriter.bytes(this::writeTo);
         return target -> target.write(bytes);
     }
 
@@ -184,7 +185,7 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
         out.writeLong(tokens.highest());
         out.writeInt(sessions.size());
         for (Session session : sessions.values()) {
-            SessionCodec.writeLongs(
+            DataWriter.writeLongs(
                     out, session.id(), session.owner(), session.attempt(), session.pid(), session.durationNanos());
         }
         names.writeTo(out);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.omnipaxos.internal.service.DataWriter;
 import io.omnipaxos.service.job.JobCommand.Adopt;
 import io.omnipaxos.service.job.JobCommand.Advance;
 import io.omnipaxos.service.job.JobCommand.Declared;
@@ -201,7 +202,7 @@ class JobRulesTest {
     }
 
     private byte[] snapshot() {
-        return JobCodec.bytes(out -> JobCodec.writeSnapshot(new TreeMap<>(Map.of("job", record)), 2, out));
+        return DataWriter.bytes(out -> JobCodec.writeSnapshot(new TreeMap<>(Map.of("job", record)), 2, out));
     }
 
     private static DataInputStream input(byte[] bytes) {

@@ -147,15 +147,7 @@ final class OutboundQueue {
 
     /** Waits for a bounded time until there is a message, or something else ends the wait, see {@link #wake()}. */
     void awaitMessage(long nanos, BooleanSupplier ended) throws InterruptedException {
-        lock.lock();
-        try {
-            long left = nanos;
-            while (waiting.isEmpty() && left > 0 && !ended.getAsBoolean()) {
-                left = changed.awaitNanos(left);
-            }
-        } finally {
-            lock.unlock();
-        }
+        await(nanos, () -> !waiting.isEmpty() || ended.getAsBoolean());
     }
 
     /**
@@ -184,10 +176,14 @@ final class OutboundQueue {
 
     /** Waits until more was offered than this, for a bounded time. */
     void awaitOffer(long offersSeen, long nanos, BooleanSupplier ended) throws InterruptedException {
+        await(nanos, () -> offers > offersSeen || ended.getAsBoolean());
+    }
+
+    private void await(long nanos, BooleanSupplier done) throws InterruptedException {
         lock.lock();
         try {
             long left = nanos;
-            while (offers <= offersSeen && left > 0 && !ended.getAsBoolean()) {
+            while (left > 0 && !done.getAsBoolean()) {
                 left = changed.awaitNanos(left);
             }
         } finally {
