@@ -124,6 +124,7 @@
         <tests.not-quick>component | seeded | share</tests.not-quick>
         <!-- Tests with the tag «share» try one of so many cases here, and all of them among the long ones. -->
         <tests.share>20</tests.share>
+        <tests.quiet>false</tests.quiet>
         <!-- Most tests keep one processor busy, or wait. -->
         <tests.processes>3</tests.processes>
         <!-- Each process takes over ten seconds to load Spring, which only many or long tests repay. -->
@@ -453,10 +454,14 @@
                     <runOrder>alphabetical</runOrder>
                     <groups>${tests.tags}</groups>
                     <excludedGroups>${tests.other-tags}</excludedGroups>
+                    <statelessTestsetInfoReporter>
+                        <disable>${tests.quiet}</disable>
+                    </statelessTestsetInfoReporter>
                     <systemPropertyVariables>
                         <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
                         <junit.jupiter.extensions.autodetection.include>io.omnipaxos.*</junit.jupiter.extensions.autodetection.include>
                         <stress.options>${stress.options}</stress.options>
+                        <tests.quiet>${tests.quiet}</tests.quiet>
                         <tests.share>${tests.share}</tests.share>
                     </systemPropertyVariables>
                 </configuration>
@@ -570,6 +575,8 @@
                 <tests.processes>2</tests.processes>
                 <tests.processes.autoconfigure>1</tests.processes.autoconfigure>
                 <tests.compiler.simulations>-XX:TieredStopAtLevel=1</tests.compiler.simulations>
+                <!-- Prints the counts of each module, and the name and output of a test class only if it fails. -->
+                <tests.quiet>true</tests.quiet>
             </properties>
         </profile>
 

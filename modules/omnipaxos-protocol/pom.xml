@@ -21,6 +21,8 @@
         <tests.processes>${tests.processes.small-module}</tests.processes>
         <test-jar.phase>package</test-jar.phase>
         <tests.compiler>${tests.compiler.simulations}</tests.compiler>
+        <!-- These tests log nothing, and without the fixtures only Surefire prints their failures. -->
+        <tests.quiet>false</tests.quiet>
     </properties>
 
     <dependencies>

@@ -74,7 +74,35 @@ class FirstStepsTests {
 
     @Test
     void testCommandPasses() throws IOException {
-        assertThat(run("test", command("verify"), clone.root())).contains("Tests run:", "BUILD SUCCESS");
+        String output = run("test", command("verify"), clone.root());
+
+        assertThat(output).contains("Tests run:", "BUILD SUCCESS").doesNotContain("\tat ");
+        assertThat(output.lines().count()).isLessThan(1_000);
+    }
+
+    @Test
+    void testCommandPrintsTheOutputOfFailedClassesOnly() throws IOException {
+        String source = """
+                package io.omnipaxos;
+                class %1$sSampleTest {
+                    @org.junit.jupiter.api.Test
+                    void runs() {
+                        org.slf4j.LoggerFactory.getLogger("sample").warn("Log of %1$s");
+                        System.err.println("Error stream of %1$s");
+                        org.junit.jupiter.api.Assertions.assertTrue(%2$s, "Message of %1$s");
+                    }
+                }
+                """;
+        Path tests = clone.root().resolve("modules/omnipaxos-core/src/test/java/io/omnipaxos");
+        Files.writeString(tests.resolve("FailingSampleTest.java"), source.formatted("Failing", false));
+        Files.writeString(tests.resolve("PassingSampleTest.java"), source.formatted("Passing", true));
+        String selection = " -pl :omnipaxos-core -am '-Dtest=*ingSampleTest' -Dsurefire.failIfNoSpecifiedTests=false";
+
+        assertThat(run("failure", command("verify") + selection + " --fail-never", clone.root()))
+                .contains(
+                        "Tests run: 2, Failures: 1", "Log of Failing", "Error stream of Failing", "Message of Failing")
+                .contains("at io.omnipaxos.FailingSampleTest.runs")
+                .doesNotContain("of Passing");
     }
 
     /** The example's own test runs a single node in the same directory, so the cluster starts both after one and before one. */
