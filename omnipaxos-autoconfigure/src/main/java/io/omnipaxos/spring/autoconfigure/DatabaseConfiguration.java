@@ -3,6 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.internal.runtime.NamedHost;
+import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
@@ -150,7 +151,7 @@ class DatabaseConfiguration {
                 new SecureRandom(),
                 omniPaxosLeadershipCallbacks,
                 observers.orderedStream().toList(),
-                new NamedHost(Host.machine(), omniPaxosNodeDirectory),
+                new NamedHost(Host.machine(), omniPaxosNodeDirectory, NodeOptions.NONE),
                 omniPaxosServices.forStart());
         return new RestartableNode(nodes, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED))
                 .managedBy(

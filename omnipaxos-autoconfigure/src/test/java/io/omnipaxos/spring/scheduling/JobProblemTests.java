@@ -216,7 +216,8 @@ class JobProblemTests {
                     false,
                     Duration.ZERO,
                     false,
-                    false);
+                    false,
+                    null);
 
             registrar.declare(
                     new JobRegistrar.Declaration(options, method, null, false, false),

@@ -4,7 +4,6 @@ import io.omnipaxos.apply.CommandReplay;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.LogReader;
 import io.omnipaxos.node.CommittedCommand;
-import io.omnipaxos.storage.Storage;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -40,10 +39,6 @@ public final class CommitStream {
      * @param news lets the loop soon tell what was applied before anybody was subscribed
      * @param answers where subscribers are called
      */
-    CommitStream(Storage storage, Executor loop, Runnable news, Executor answers) {
-        this(storage, () -> storage.state().compactedIndex(), CommandReplay::new, loop, news, answers);
-    }
-
     public CommitStream(
             LogReader storage,
             LongSupplier compactedIndex,

@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 public record NamedHost(Host host, NodeDirectory directory, NodeOptions options)
         implements Host, NodeDirectory.Provider, NodeOptions.Provider {
 
-    public NamedHost(Host host, NodeDirectory directory) {
-        this(host, directory, NodeOptions.NONE);
-    }
-
     @Override
     public ClockReading now() {
         return host.now();

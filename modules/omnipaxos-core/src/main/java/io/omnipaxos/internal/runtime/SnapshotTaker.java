@@ -9,7 +9,6 @@ import io.omnipaxos.node.SnapshotException;
 import io.omnipaxos.node.SnapshotStatus;
 import io.omnipaxos.statemachine.StateMachine;
 import io.omnipaxos.storage.SnapshotWriter;
-import io.omnipaxos.storage.Storage;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -59,16 +58,6 @@ public final class SnapshotTaker implements Applier.Snapshots {
      * @param taken told on the writing thread up to where a snapshot was stored
      * @param failing told on the writing or the applying thread why one was not stored
      */
-    public SnapshotTaker(
-            NodeSettings settings,
-            Storage storage,
-            Executor thread,
-            Executor answers,
-            LongConsumer taken,
-            Consumer<String> failing) {
-        this(settings, storage::beginSnapshot, thread, answers, taken, failing);
-    }
-
     public SnapshotTaker(
             NodeSettings settings,
             BiFunction<Long, ClusterConfiguration, SnapshotWriter> writers,

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.runtime;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import io.omnipaxos.apply.CommandReplay;
 import io.omnipaxos.effect.LogWrite;
 import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.log.Command;
@@ -47,7 +48,13 @@ public final class CommitStreamStress {
     /** A subscriber that counts, and watches over what it is told. */
     public abstract static class Subscribed implements Flow.Subscriber<CommittedCommand> {
 
-        final CommitStream stream = new CommitStream(LOG, new CallersThread(), () -> {}, Runnable::run);
+        final CommitStream stream = new CommitStream(
+                LOG,
+                () -> LOG.state().compactedIndex(),
+                CommandReplay::new,
+                new CallersThread(),
+                () -> {},
+                Runnable::run);
         private final AtomicBoolean inside = new AtomicBoolean();
         Flow.Subscription subscription;
         volatile int commands;

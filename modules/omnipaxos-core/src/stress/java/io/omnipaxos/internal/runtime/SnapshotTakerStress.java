@@ -28,7 +28,12 @@ public final class SnapshotTakerStress {
 
         private final Queue<Runnable> writing = new ConcurrentLinkedQueue<>();
         final SnapshotTaker taker = new SnapshotTaker(
-                StressNodes.SETTINGS, new Writable(), writing::add, Runnable::run, index -> {}, failure -> {});
+                StressNodes.SETTINGS,
+                new Writable()::beginSnapshot,
+                writing::add,
+                Runnable::run,
+                index -> {},
+                failure -> {});
         CompletableFuture<Long> wanted;
 
         /** As the applying thread does it. */

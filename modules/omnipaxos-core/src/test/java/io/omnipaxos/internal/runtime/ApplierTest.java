@@ -319,7 +319,12 @@ class ApplierTest {
         Fixture(MemoryStorage storage, @Nullable StateMachine other) {
             this.storage = storage;
             this.snapshots = new SnapshotTaker(
-                    NodeCluster.settingsOfOne(), storage, Runnable::run, Runnable::run, index -> {}, reason -> {});
+                    NodeCluster.settingsOfOne(),
+                    storage::beginSnapshot,
+                    Runnable::run,
+                    Runnable::run,
+                    index -> {},
+                    reason -> {});
             this.applier = new Applier(
                     storage,
                     new AppliedState(Services.of(other == null ? machine : other)),

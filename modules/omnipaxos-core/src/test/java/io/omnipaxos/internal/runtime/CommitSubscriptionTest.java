@@ -6,6 +6,7 @@ import static io.omnipaxos.node.StoredLog.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.apply.CommandFilter;
+import io.omnipaxos.apply.CommandReplay;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.SnapshotInfo;
@@ -167,7 +168,13 @@ class CommitSubscriptionTest {
     }
 
     private CommitStream subscribe(Storage from, long index) {
-        CommitStream stream = new CommitStream(from, loop::add, () -> newsWanted++, Runnable::run);
+        CommitStream stream = new CommitStream(
+                from,
+                () -> from.state().compactedIndex(),
+                CommandReplay::new,
+                loop::add,
+                () -> newsWanted++,
+                Runnable::run);
         stream.subscribe(index, new Flow.Subscriber<>() {
             @Override
             public void onSubscribe(Flow.Subscription begun) {

@@ -313,7 +313,8 @@ class SnapshotTakerTest {
 
     private SnapshotTaker taker(Storage storage) {
         NodeSettings settings = NodeCluster.withSnapshots(NodeCluster.settingsOfOne(), 3, 10_000);
-        return new SnapshotTaker(settings, storage, writing::add, Runnable::run, taken::add, failures::add);
+        return new SnapshotTaker(
+                settings, storage::beginSnapshot, writing::add, Runnable::run, taken::add, failures::add);
     }
 
     private void apply(SnapshotTaker target, int count, int payloadBytes) {

@@ -75,32 +75,12 @@ public final class OmniPaxosEndpoint {
             Supplier<CompletableFuture<Long>> snapshots,
             @Nullable ScheduledJobs jobs,
             @Nullable Coordinator coordinator) {
-        this(
-                status,
-                peers,
-                urls,
-                new NodeActions(status, leadership, reconfiguration, snapshots, urls, PATIENCE),
-                jobs,
-                coordinator);
-    }
-
-    OmniPaxosEndpoint(Supplier<Optional<NodeStatus>> status, PeerUrls peers, AdvertisedUrls urls, NodeActions actions) {
-        this(status, peers, urls, actions, null, null);
-    }
-
-    private OmniPaxosEndpoint(
-            Supplier<Optional<NodeStatus>> status,
-            PeerUrls peers,
-            AdvertisedUrls urls,
-            NodeActions actions,
-            @Nullable ScheduledJobs jobs,
-            @Nullable Coordinator coordinator) {
         this.jobs = jobs;
         this.coordinator = coordinator;
         this.status = status;
         this.peers = peers;
         this.urls = urls;
-        this.actions = actions;
+        this.actions = new NodeActions(status, leadership, reconfiguration, snapshots, urls, PATIENCE);
     }
 
     /** Also reaches an endpoint that the application has defined itself. */

@@ -225,7 +225,7 @@ class JobPromiseTests {
                         s -> s.start(node -> {
                                             // A timeout counts real time.
                                             node.options = new JobOptions(
-                                                    JOB, "", false, false, Duration.ofNanos(1), false, false);
+                                                    JOB, "", false, false, Duration.ofNanos(1), false, false, null);
                                             return DAILY.apply(node);
                                         })
                                         .leader

@@ -527,7 +527,7 @@ class UnfinishedRunTests {
 
     private SimulatedNode node(boolean waits, boolean reruns) {
         SimulatedNode node = cluster.node();
-        node.options = new JobOptions(JOB, "", false, reruns, Duration.ofMinutes(waits ? 10 : 0), waits, false);
+        node.options = new JobOptions(JOB, "", false, reruns, Duration.ofMinutes(waits ? 10 : 0), waits, false, null);
         return schedule.apply(node);
     }
 

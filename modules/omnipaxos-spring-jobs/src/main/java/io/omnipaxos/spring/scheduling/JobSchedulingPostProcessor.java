@@ -269,7 +269,8 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                     new DeclaredTimeouts((ConfigurableBeanFactory) Objects.requireNonNull(beanFactory))
                             .of(type, method),
                     annotation.waitForUnfinished(),
-                    AdoptionSettings.hasSchedulerLock(method));
+                    AdoptionSettings.hasSchedulerLock(method),
+                    null);
         }
         if (!hasStatedName && annotation.waitForUnfinished()) {
             throw fault(

@@ -7,9 +7,11 @@ import io.omnipaxos.internal.jobs.JobInterventions;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.report.JobEventPublisher;
 import io.omnipaxos.internal.jobs.report.KeyReport;
+import io.omnipaxos.internal.jobs.runtime.AppendWindow;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.JobCounter;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobEvents;
 import io.omnipaxos.internal.jobs.runtime.JobThread;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.keys.KeyNames;
@@ -98,16 +100,19 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
             LongPredicate inContact) {
         ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory("jobs"));
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        JobThread jobThread = JobThread.of(thread);
         this.environment = new JobEnvironment(
                 log,
                 records,
                 calls,
-                JobThread.of(thread),
+                jobThread,
                 new CompletableFuture<>(),
                 NodeJobs.TICK,
                 gracePeriod,
                 directory,
-                inContact);
+                inContact,
+                new JobEvents(records),
+                new AppendWindow(jobThread::nanos));
         this.jobs = new NodeJobs(environment, leadership, leaderships, thread, Clock.systemUTC());
     }
 

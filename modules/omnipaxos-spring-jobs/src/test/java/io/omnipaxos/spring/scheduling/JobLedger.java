@@ -130,7 +130,8 @@ final class JobLedger {
     }
 
     JobOptions options(String leadership) {
-        return new JobOptions(name, leadership, catchesUp, reruns, Duration.ofMillis(timeout), waits, lockedElsewhere);
+        return new JobOptions(
+                name, leadership, catchesUp, reruns, Duration.ofMillis(timeout), waits, lockedElsewhere, null);
     }
 
     boolean isKey() {

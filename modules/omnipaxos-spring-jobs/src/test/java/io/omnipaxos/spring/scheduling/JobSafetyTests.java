@@ -276,7 +276,8 @@ class JobSafetyTests {
             node.clock(Duration.ofMillis(random.nextInt(6000) - 3000)).overlaps = random.nextInt(4) == 0;
             if (random.nextInt(3) == 0) {
                 // Each run that lasts for a tick times out.
-                node.options = new JobOptions(JOB, "", node.options.catchUp(), true, Duration.ofNanos(1), false, false);
+                node.options =
+                        new JobOptions(JOB, "", node.options.catchUp(), true, Duration.ofNanos(1), false, false, null);
                 node.drainTimeout = random.nextBoolean() ? Duration.ZERO : Duration.ofDays(1);
             }
             if (hasNames && random.nextBoolean()) {

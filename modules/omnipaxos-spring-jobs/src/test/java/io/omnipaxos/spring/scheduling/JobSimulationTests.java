@@ -332,7 +332,7 @@ class JobSimulationTests {
     @ParameterizedTest
     @CsvSource({"true, 00:03:00", "false, 00:02:00 00:03:00"})
     void aTimeThatAnotherLockMayHaveRunIsNotRunLate(boolean lockedElsewhere, String expected) {
-        JobOptions options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, lockedElsewhere);
+        JobOptions options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, lockedElsewhere, null);
         first = cluster.node();
         first.options = options;
         cluster.elect(first.cron(MINUTELY));
@@ -353,7 +353,7 @@ class JobSimulationTests {
 
     @Test
     void aJobWithAnotherLockStillRunsATimeThatWasDeferredBeforeItsNodeStarted() {
-        JobOptions options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, true);
+        JobOptions options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, true, null);
         first = cluster.node();
         first.options = options;
         cluster.elect(first.cron("0 1 0 * * *"));
@@ -374,7 +374,7 @@ class JobSimulationTests {
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 1"})
     void aJobWithAnotherLockCatchesUpOnlyATimeWithoutALeader(boolean rolledBack, int runs) {
-        JobOptions options = new JobOptions(JOB, "", true, false, Duration.ZERO, false, true);
+        JobOptions options = new JobOptions(JOB, "", true, false, Duration.ZERO, false, true, null);
         first = cluster.node();
         first.options = options;
         cluster.elect(first.cron("0 1 0 * * *"));
@@ -398,7 +398,7 @@ class JobSimulationTests {
     @Test
     void aJobWithAnotherLockStillRunsTheTimeOfAFailover() {
         start(node -> {
-            node.options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, true);
+            node.options = new JobOptions(JOB, "", false, false, Duration.ZERO, false, true, null);
             return node.cron(MINUTELY);
         });
 
@@ -532,7 +532,7 @@ class JobSimulationTests {
             int level, boolean rerun, boolean waitForUnfinished, int warnings, CapturedOutput output) {
         cluster.featureLevel = level;
         first = cluster.node();
-        first.options = new JobOptions("unrecorded", "", false, rerun, Duration.ZERO, waitForUnfinished, false);
+        first.options = new JobOptions("unrecorded", "", false, rerun, Duration.ZERO, waitForUnfinished, false, null);
         cluster.elect(first.cron(MINUTELY));
 
         cluster.pass("2m");

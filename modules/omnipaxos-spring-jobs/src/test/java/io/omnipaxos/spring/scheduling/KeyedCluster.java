@@ -9,7 +9,10 @@ import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
+import io.omnipaxos.internal.jobs.runtime.AppendWindow;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobEvents;
+import io.omnipaxos.internal.jobs.runtime.JobThread;
 import io.omnipaxos.internal.jobs.runtime.JobWork;
 import io.omnipaxos.internal.jobs.runtime.Launcher;
 import io.omnipaxos.internal.keys.DynamicNames;
@@ -179,16 +182,19 @@ final class KeyedCluster {
             // Its own jobs take no steps.
             process.frozen = true;
             this.clock = process.clock();
+            JobThread thread = new SimulatedThread(cluster);
             JobEnvironment environment = new JobEnvironment(
                     process.log,
                     cluster.records,
                     new LeaderOnlyCalls(),
-                    new SimulatedThread(cluster),
+                    thread,
                     CompletableFuture.completedFuture(true),
                     cluster.tick,
                     cluster.gracePeriod,
                     new NodeDirectory(process.pid, "node", "", 0),
-                    pid -> false);
+                    pid -> false,
+                    new JobEvents(cluster.records),
+                    new AppendWindow(thread::nanos));
             this.jobs = new ScheduledJobs(
                     environment, process, stub(Leaderships.class, this::names, DynamicNames.class), process.clock());
             environment.events().sendTo(events::add);

@@ -9,7 +9,9 @@ import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.TimerSpec;
 import io.omnipaxos.internal.jobs.launch.SchedulerLauncher;
 import io.omnipaxos.internal.jobs.launch.SchedulerThreads;
+import io.omnipaxos.internal.jobs.runtime.AppendWindow;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobEvents;
 import io.omnipaxos.internal.jobs.runtime.JobTask;
 import io.omnipaxos.internal.jobs.runtime.JobThread;
 import io.omnipaxos.internal.jobs.runtime.JobWork;
@@ -84,7 +86,9 @@ class ManyJobsTests {
                         Duration.ofHours(1),
                         cluster.gracePeriod,
                         new NodeDirectory(1, "node", "", 0),
-                        pid -> false),
+                        pid -> false,
+                        new JobEvents(cluster.records),
+                        new AppendWindow(JobThread.of(executor)::nanos)),
                 node,
                 noNames,
                 Clock.systemUTC())) {

@@ -96,7 +96,7 @@ class PassedTimeTests {
         withdrawCallsBeforeLongOutage();
 
         SimulatedNode successor = cluster.node();
-        successor.options = new JobOptions(JOB, "", false, true, Duration.ZERO, false, false);
+        successor.options = new JobOptions(JOB, "", false, true, Duration.ZERO, false, false, null);
         cluster.elect(successor.cron(EVERY_TEN_SECONDS));
         cluster.pass("2s");
 
@@ -300,7 +300,7 @@ class PassedTimeTests {
 
     private void abandonRunInOutageUntil(String end) {
         SimulatedNode leader = cluster.node();
-        leader.options = new JobOptions(JOB, "", false, false, Duration.ofSeconds(3), false, false);
+        leader.options = new JobOptions(JOB, "", false, false, Duration.ofSeconds(3), false, false, null);
         cluster.elect(leader.cron("10,50 0 * * * *"));
         Admission otherWork = leader.admit();
         leader.work = () -> {

@@ -12,7 +12,9 @@ import io.omnipaxos.internal.jobs.engine.TimerSpec;
 import io.omnipaxos.internal.jobs.launch.AdjustedCronTrigger;
 import io.omnipaxos.internal.jobs.launch.SchedulerLauncher;
 import io.omnipaxos.internal.jobs.launch.SchedulerThreads;
+import io.omnipaxos.internal.jobs.runtime.AppendWindow;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobEvents;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.JobTask;
 import io.omnipaxos.internal.jobs.runtime.JobWork;
@@ -82,7 +84,7 @@ final class SimulatedNode implements Leadership {
     Runnable work = () -> {};
     boolean adviceSkips;
     boolean leavesCallsRunning;
-    JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false, Duration.ZERO, false, false);
+    JobOptions options = new JobOptions(SimulatedCluster.JOB, "", false, false, Duration.ZERO, false, false, null);
     Consumer<Runnable> wrapper = Runnable::run;
     Consumer<Runnable> advice = Runnable::run;
     int callsOfTimer = 1;
@@ -145,7 +147,9 @@ final class SimulatedNode implements Leadership {
                 cluster.tick,
                 cluster.gracePeriod,
                 new NodeDirectory(cluster.nodesKnowTheirIds ? pid : 0, NAME, "", 0),
-                other -> other != pid && cluster.inContact.contains(other));
+                other -> other != pid && cluster.inContact.contains(other),
+                new JobEvents(cluster.records),
+                new AppendWindow(thread::nanos));
         this.jobs = new ScheduledJobs(
                 environment,
                 this,
@@ -189,13 +193,20 @@ final class SimulatedNode implements Leadership {
     }
 
     SimulatedNode options(String name, boolean catchUp, boolean rerun) {
-        options = new JobOptions(name, "", catchUp, rerun, Duration.ZERO, false, false);
+        options = new JobOptions(name, "", catchUp, rerun, Duration.ZERO, false, false, null);
         return this;
     }
 
     SimulatedNode named() {
         options = new JobOptions(
-                options.name(), "name", options.catchUp(), options.rerunInterrupted(), options.timeout(), false, false);
+                options.name(),
+                "name",
+                options.catchUp(),
+                options.rerunInterrupted(),
+                options.timeout(),
+                false,
+                false,
+                null);
         return this;
     }
 

@@ -5,7 +5,9 @@ import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.TimerSpec;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
+import io.omnipaxos.internal.jobs.runtime.AppendWindow;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
+import io.omnipaxos.internal.jobs.runtime.JobEvents;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.internal.jobs.runtime.JobTask;
 import io.omnipaxos.internal.jobs.runtime.JobThread;
@@ -143,7 +145,9 @@ final class WorldNode implements JobThread, ServiceLog {
                 new NodeDirectory(pid, "node", "", 0),
                 other -> other != pid
                         && !silence.isOn()
-                        && !world.everyNode.get(other).silence.hasLasted(1000));
+                        && !world.everyNode.get(other).silence.hasLasted(1000),
+                new JobEvents(records),
+                new AppendWindow(this::nanos));
         Object names = Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Leaderships.class, DynamicNames.class},

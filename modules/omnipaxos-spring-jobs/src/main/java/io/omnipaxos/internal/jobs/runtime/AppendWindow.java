@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Limits the bookkeeping commands that a node has in the log at once. Thousands of keys are adopted at the same moment after a
  * failover, and the renewal of the node's session must not wait behind them. Thread-safe.
  */
-final class AppendWindow {
+public final class AppendWindow {
 
     static final int SIZE = 256;
 
@@ -27,7 +27,7 @@ final class AppendWindow {
 
     private record Waiter(CompletableFuture<Boolean> entered, long since) {}
 
-    AppendWindow(LongSupplier nanos) {
+    public AppendWindow(LongSupplier nanos) {
         this.nanos = nanos;
     }
 

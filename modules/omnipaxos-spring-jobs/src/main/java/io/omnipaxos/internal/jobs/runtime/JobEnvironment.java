@@ -32,30 +32,6 @@ public record JobEnvironment(
         JobEvents events,
         AppendWindow window) {
 
-    public JobEnvironment(
-            ServiceLog log,
-            JobService records,
-            LeaderOnlyCalls calls,
-            JobThread thread,
-            CompletableFuture<Boolean> levelSettled,
-            Duration tick,
-            Duration gracePeriod,
-            NodeDirectory directory,
-            LongPredicate inContact) {
-        this(
-                log,
-                records,
-                calls,
-                thread,
-                levelSettled,
-                tick,
-                gracePeriod,
-                directory,
-                inContact,
-                new JobEvents(records),
-                new AppendWindow(thread::nanos));
-    }
-
     /** Whether the cluster's feature level has run records. Appending below it would raise the level and end rollbacks. */
     public boolean hasRecords() {
         return log.featureLevel() >= records.featureLevel();

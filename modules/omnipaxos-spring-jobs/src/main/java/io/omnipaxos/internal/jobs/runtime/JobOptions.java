@@ -22,18 +22,6 @@ public record JobOptions(
         boolean lockedElsewhere,
         @Nullable ExternalLock externalLock) {
 
-    /** Creates the options of a leader-only method. */
-    public JobOptions(
-            String name,
-            String leadership,
-            boolean catchUp,
-            boolean rerunInterrupted,
-            Duration timeout,
-            boolean waitForUnfinished,
-            boolean lockedElsewhere) {
-        this(name, leadership, catchUp, rerunInterrupted, timeout, waitForUnfinished, lockedElsewhere, null);
-    }
-
     public JobPolicy policy(Duration gracePeriod) {
         return new JobPolicy(
                 !leadership.isEmpty(),
