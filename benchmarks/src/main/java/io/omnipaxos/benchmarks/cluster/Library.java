@@ -24,8 +24,10 @@ enum Library {
 
         @Override
         String classPath() {
-            File directory = new File(System.getProperty("release", "integration-tests/released/0.8.0"));
-            File[] jars = Objects.requireNonNull(directory.listFiles(), () -> directory + " is not a directory");
+            File directory = new File(System.getProperty("release", ""));
+            File[] jars = Objects.requireNonNull(
+                    directory.listFiles(),
+                    () -> "'" + directory + "' is not a directory. Add -Drelease=\"$(.ci/releases last)\"");
             return Stream.of(super.classPath().split(File.pathSeparator, -1))
                     .map(File::new)
                     .map(entry -> Stream.of(jars)

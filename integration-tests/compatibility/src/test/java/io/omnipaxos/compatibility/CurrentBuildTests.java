@@ -18,16 +18,19 @@ class CurrentBuildTests {
     }
 
     @TestFactory
+    @Tag("releases")
     Stream<DynamicTest> earlierReleasesOnPostgres() throws IOException {
         return ProgramRun.onPostgres(Library.current(), "postgres-earlier").run(Library.earlierReleases());
     }
 
     @TestFactory
+    @Tag("releases")
     Stream<DynamicTest> onMariaDb() throws IOException {
         return ProgramRun.onMariaDb(Library.current()).run(Library.RELEASES);
     }
 
     @TestFactory
+    @Tag("releases")
     Stream<DynamicTest> withProcesses() throws IOException {
         return ProgramRun.withProcesses(Library.current()).run(Library.RELEASES);
     }

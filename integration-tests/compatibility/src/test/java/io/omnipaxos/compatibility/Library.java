@@ -9,14 +9,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A version of the library, with the newest feature level that it has in each mode. */
-record Library(String version, List<Path> jars, int embeddedLevel, int databaseLevel) {
+record Library(String version, int embeddedLevel, int databaseLevel) {
+
+    private static final String CURRENT = "current";
 
     static final List<Library> RELEASES = List.of(
-            released("0.4.0", 3, 3),
-            released("0.5.0", 3, 4),
-            released("0.6.0", 3, 4),
-            released("0.7.0", 3, 4),
-            released("0.8.0", 3, 4));
+            new Library("0.4.0", 3, 3),
+            new Library("0.5.0", 3, 4),
+            new Library("0.6.0", 3, 4),
+            new Library("0.7.0", 3, 4),
+            new Library("0.8.0", 3, 4));
 
     static Library lastRelease() {
         return RELEASES.get(RELEASES.size() - 1);
@@ -34,24 +36,26 @@ record Library(String version, List<Path> jars, int embeddedLevel, int databaseL
     }
 
     static Library current() {
-        List<Path> jars = Repository.classPath().filter(Repository::isLibrary).toList();
-        return new Library("current", jars, Services.OPERATIONS_LEVEL, Services.LOCK_SLOTS_LEVEL);
+        return new Library(CURRENT, Services.OPERATIONS_LEVEL, Services.LOCK_SLOTS_LEVEL);
     }
 
-    private static Library released(String version, int embeddedLevel, int databaseLevel) {
-        List<Path> jars = Stream.of(Repository.release(version).toFile().listFiles())
+    /** Looks for the jars only now, because the gate builds only the last release. */
+    List<Path> jars() {
+        if (version.equals(CURRENT)) {
+            return Repository.classPath().filter(Repository::isLibrary).toList();
+        }
+        return Stream.of(Repository.release(version).toFile().listFiles())
                 .map(File::toPath)
                 .filter(jar -> Repository.isLibrary(jar) && !jar.toString().contains("omnipaxos-storage-contract-"))
                 .sorted()
                 .toList();
-        return new Library(version, jars, embeddedLevel, databaseLevel);
     }
 
     /** Returns a class path with the given directories, only this version of the library, and the other test dependencies except the Kotlin compiler. */
     String classPath(List<Path> directories) {
         return Stream.of(
                         directories.stream(),
-                        jars.stream(),
+                        jars().stream(),
                         Repository.classPath().filter(entry -> !Repository.isLibrary(entry)))
                 .flatMap(entries -> entries)
                 .map(Path::toString)

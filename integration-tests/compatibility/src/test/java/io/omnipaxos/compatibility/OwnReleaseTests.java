@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** The control: a program that fails on its own release expects something that the release did not do. */
 @Tag("long")
+@Tag("releases")
 @ParameterizedClass
 @FieldSource("io.omnipaxos.compatibility.Library#RELEASES")
 class OwnReleaseTests {

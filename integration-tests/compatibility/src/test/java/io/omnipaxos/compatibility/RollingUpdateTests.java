@@ -13,6 +13,7 @@ import org.springframework.util.FileSystemUtils;
 
 /** Real processes with the default timings are updated from the previous release and rolled back during long fenced runs. */
 @Tag("long")
+@Tag("releases")
 class RollingUpdateTests {
 
     @RegisterExtension

@@ -12,8 +12,8 @@
  *   <li>{@code fenced=false}: runs the transactional workloads without fencing, as a control that is expected to
  *       fail.
  *   <li>{@code keys=false}: leaves out the keyed jobs, {@code @RunOnce} and {@code failed-update}.
- *   <li>{@code release}: a directory with the jars that the nodes start with, such as
- *       {@code ../released/0.3.0}. Such a run has no aimed faults, forced releases,
+ *   <li>{@code release}: a directory with the jars that the nodes start with, such as the one that
+ *       {@code .ci/releases 0.3.0} prints. Such a run has no aimed faults, forced releases,
  *       or hung jobs, and only the cron jobs. From release 0.4.0, {@code keys=true} adds the other jobs and the keys.
  *       From release 0.6.0, it also applies to {@code work=defaults}.
  *   <li>{@code application-port=true}: embedded peers use the port of Tomcat instead of a dedicated one.

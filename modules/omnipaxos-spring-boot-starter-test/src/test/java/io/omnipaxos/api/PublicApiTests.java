@@ -3,8 +3,10 @@ package io.omnipaxos.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.fixtures.ApiPage;
+import io.omnipaxos.fixtures.Releases;
 import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -13,30 +15,46 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.util.PatternMatchUtils;
 
 /** Programs written against a release still compile and link, and no type or member becomes API by accident. */
 class PublicApiTests {
 
-    private static final Path RELEASED = Repository.releases();
     private static final Path EXCLUSIONS = Path.of("src", "test", "resources", "api", "exclusions.txt");
     private static final Path NEW_TYPES = EXCLUSIONS.resolveSibling("new-types.txt");
     private static final Path NEW_MEMBERS = EXCLUSIONS.resolveSibling("new-members.txt");
-    private static final String LAST_RELEASE = "0.8.0";
+    private static final String LAST_RELEASE = Releases.last();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", LAST_RELEASE})
+    static List<String> earlierReleases() {
+        return Releases.earlierFrom("0.1.0");
+    }
+
+    @Test
     @Tag("long")
     @Tag("gate")
-    void isCompatibleWithRelease(String release, @TempDir Path directory) throws Exception {
+    void isCompatibleWithTheLastRelease(@TempDir Path directory) throws Exception {
+        assertCompatibleWith(LAST_RELEASE, directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    @Tag("long")
+    @Tag("releases")
+    void isCompatibleWithAnEarlierRelease(String release, @TempDir Path directory) throws Exception {
+        assertCompatibleWith(release, directory);
+    }
+
+    private static void assertCompatibleWith(String release, Path directory) throws Exception {
         Set<String> found = ApiComparison.incompatibilities(jarsOf(release), currentJars(directory));
         found.removeIf(excluded());
 
@@ -96,18 +114,41 @@ class PublicApiTests {
     }
 
     @Test
-    void releasedJarsMatchTheirChecksums() throws Exception {
-        List<String> actual = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(RELEASED)) {
+    void theLastReleaseHasItsRecordedClasses() throws Exception {
+        assertHasItsRecordedClasses(LAST_RELEASE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    @Tag("long")
+    @Tag("releases")
+    void anEarlierReleaseHasItsRecordedClasses(String release) throws Exception {
+        assertHasItsRecordedClasses(release);
+    }
+
+    /** Leaves out the bytes, and the classes that the compiler numbers, because both differ between compilers. */
+    private static void assertHasItsRecordedClasses(String release) throws Exception {
+        Path directory = Repository.release(release);
+        Set<String> classes = new TreeSet<>();
+        try (Stream<Path> jars = Files.list(directory)) {
             for (Path jar :
-                    files.filter(file -> file.toString().endsWith(".jar")).toList()) {
-                byte[] checksum = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
-                actual.add(HexFormat.of().formatHex(checksum) + "  "
-                        + jar.getParent().getFileName() + "/" + jar.getFileName());
+                    jars.filter(file -> file.toString().endsWith(".jar")).toList()) {
+                try (JarFile file = new JarFile(jar.toFile())) {
+                    file.stream()
+                            .map(JarEntry::getName)
+                            .filter(name -> name.endsWith(".class") && !name.matches(".*\\$\\d.*"))
+                            .forEach(name -> classes.add(jar.getFileName() + "/" + name));
+                }
             }
         }
+        byte[] digest = MessageDigest.getInstance("SHA-256")
+                .digest(String.join("\n", classes).getBytes(StandardCharsets.UTF_8));
 
-        assertThat(actual).containsExactlyInAnyOrderElementsOf(Files.readAllLines(RELEASED.resolve("SHA256SUMS")));
+        assertThat(HexFormat.of().formatHex(digest, 0, 16))
+                .as(
+                        "The digest of the classes in %s, which %s records. To build them again, delete that directory",
+                        directory, Releases.TABLE)
+                .isEqualTo(Releases.digestOf(release));
     }
 
     private static Predicate<String> excluded() throws IOException {
@@ -122,7 +163,7 @@ class PublicApiTests {
     }
 
     private static List<Path> jarsOf(String release) throws IOException {
-        try (Stream<Path> files = Files.list(RELEASED.resolve(release))) {
+        try (Stream<Path> files = Files.list(Repository.release(release))) {
             return files.filter(Repository::isLibrary).toList();
         }
     }

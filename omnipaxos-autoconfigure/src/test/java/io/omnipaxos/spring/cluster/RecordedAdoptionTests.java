@@ -54,6 +54,7 @@ class RecordedAdoptionTests {
     @ParameterizedTest
     @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0", "0.8.0"})
     @Tag("long")
+    @Tag("releases")
     void jobsKeepTheirNamesLeadershipsHistoriesAndPauses(String release) throws IOException {
         Path recorded = Path.of("src", "test", "resources", "recorded", release, "shedlock");
         DataSource database =

@@ -22,15 +22,13 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.io.ByteArrayResource;
-import org.springframework.core.io.FileSystemResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /**
- * Opens the database rows, directory and backups that each release wrote for a {@link ServicesApplication}. Rows and files were
- * copied while it ran, so they contain open sessions and held locks. The recordings must never change. {@link #main} records a
- * new release.
+ * Opens the directory and backups that each release wrote for a {@link ServicesApplication}, and {@link RecordedRowsTests} its
+ * rows. Rows and files were copied while it ran, so they contain open sessions and held locks. The recordings must never change.
+ * {@link #main} records a new release.
  */
 @ParameterizedClass
 @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
@@ -43,26 +41,7 @@ class RecordedServicesTests {
 
     RecordedServicesTests(String release) {
         this.release = release;
-        this.recorded = Path.of("src", "test", "resources", "recorded", release);
-    }
-
-    @Test
-    @Tag("long")
-    @Tag("gate")
-    void continuesFromTheRowsInTheReleasedSchema() throws Exception {
-        DataSource database = emptyDatabase();
-        ResourceDatabasePopulator scripts = new ResourceDatabasePopulator(
-                releasedSchema(release, "database"), new FileSystemResource(recorded.resolve("database-1/rows.sql")));
-        scripts.setSqlScriptEncoding(StandardCharsets.UTF_8.name());
-        scripts.execute(database);
-
-        for (int start = 1; start <= 2; start++) {
-            try (ServicesApplication application =
-                    ServicesApplication.on(database, "omnipaxos.database.initialize-schema=never")) {
-                assertContinues(application, "database");
-                application.node().snapshot().join();
-            }
-        }
+        this.recorded = recordingOf(release);
     }
 
     @Test
@@ -74,7 +53,7 @@ class RecordedServicesTests {
         for (int start = 1; start <= 2; start++) {
             try (ServicesApplication application =
                     ServicesApplication.embedded("omnipaxos.storage.directory=" + directory)) {
-                assertContinues(application, "embedded");
+                assertContinues(release, application, "embedded");
                 application.node().snapshot().join();
             }
         }
@@ -86,7 +65,7 @@ class RecordedServicesTests {
     @Tag("gate")
     void restoresABackupInEmbeddedMode(String source) throws Exception {
         try (ServicesApplication application = ServicesApplication.embedded(IN_MEMORY, restoreFrom(source))) {
-            assertContinues(application, source);
+            assertContinues(release, application, source);
         }
     }
 
@@ -94,12 +73,12 @@ class RecordedServicesTests {
     @ValueSource(strings = {"embedded", "database"})
     void restoresABackupInDatabaseMode(String source) throws Exception {
         try (ServicesApplication application = ServicesApplication.on(emptyDatabase(), restoreFrom(source))) {
-            assertContinues(application, source);
+            assertContinues(release, application, source);
         }
     }
 
-    private void assertContinues(ServicesApplication application, String source) throws Exception {
-        Path expected = recorded.resolve("services");
+    static void assertContinues(String release, ServicesApplication application, String source) throws Exception {
+        Path expected = recordingOf(release).resolve("services");
         long lastIndex = Long.parseLong(
                 Files.readString(expected.resolve(source + "-index.txt")).strip());
 
@@ -115,10 +94,14 @@ class RecordedServicesTests {
         }
         assertThat(application.node().featureLevel())
                 .as("a rollback stays possible")
-                .isEqualTo(recordedLevel(source));
+                .isEqualTo(recordedLevel(release, source));
     }
 
-    private int recordedLevel(String source) {
+    static Path recordingOf(String release) {
+        return Path.of("src", "test", "resources", "recorded", release);
+    }
+
+    private static int recordedLevel(String release, String source) {
         if (release.equals("0.3.0")) {
             return 2;
         }

@@ -2,10 +2,12 @@ package io.omnipaxos.spring.cluster;
 
 import static io.omnipaxos.spring.cluster.RecordedServicesTests.emptyDatabase;
 import static io.omnipaxos.spring.cluster.RecordedServicesTests.newFile;
+import static io.omnipaxos.spring.cluster.RecordedServicesTests.recordingOf;
 import static io.omnipaxos.spring.cluster.RecordedServicesTests.releasedSchema;
 import static io.omnipaxos.spring.cluster.WorkApplication.DUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Releases;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.scheduling.JobKey;
@@ -22,8 +24,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.FileSystemResource;
 import org.springframework.core.io.Resource;
@@ -35,8 +37,6 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * were copied while work was in progress, as a crash leaves them. The recordings must never change. {@link #main} records a new
  * release.
  */
-@ParameterizedClass
-@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
 class RecordedWorkTests {
 
     private static final List<String> TABLES = List.of("effect", "omnipaxos_fence");
@@ -48,19 +48,40 @@ class RecordedWorkTests {
             JobKey.at("uncommitted", DUE),
             JobKey.cron("paused", "0 0 0 29 2 *", "UTC"));
 
-    private final String release;
-    private final Path recorded;
-
-    RecordedWorkTests(String release) {
-        this.release = release;
-        this.recorded = Path.of("src", "test", "resources", "recorded", release, "fencing-1");
+    static List<String> earlierReleases() {
+        return Releases.earlierFrom("0.4.0");
     }
 
     @Test
     @Tag("long")
     @Tag("gate")
-    void continuesInDatabaseMode() throws IOException {
-        DataSource database = restore("database.sql");
+    void continuesFromTheLastReleaseInDatabaseMode() throws IOException {
+        assertContinuesInDatabaseMode(Releases.last());
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    @Tag("long")
+    @Tag("releases")
+    void continuesFromAnEarlierReleaseInDatabaseMode(String release) throws IOException {
+        assertContinuesInDatabaseMode(release);
+    }
+
+    @Test
+    void continuesFromTheLastReleaseInEmbeddedMode(@TempDir Path directory) throws IOException {
+        assertContinuesInEmbeddedMode(Releases.last(), directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    @Tag("long")
+    @Tag("releases")
+    void continuesFromAnEarlierReleaseInEmbeddedMode(String release, @TempDir Path directory) throws IOException {
+        assertContinuesInEmbeddedMode(release, directory);
+    }
+
+    private static void assertContinuesInDatabaseMode(String release) throws IOException {
+        DataSource database = restore(release, "database.sql");
 
         try (WorkApplication application = new WorkApplication(
                 database, KEYS, "omnipaxos.mode=database", "omnipaxos.database.initialize-schema=never")) {
@@ -68,10 +89,9 @@ class RecordedWorkTests {
         }
     }
 
-    @Test
-    void continuesInEmbeddedMode(@TempDir Path directory) throws IOException {
-        DataSource database = restore("embedded.sql");
-        try (FileSystem zip = FileSystems.newFileSystem(recorded.resolve("embedded.zip"))) {
+    private static void assertContinuesInEmbeddedMode(String release, Path directory) throws IOException {
+        DataSource database = restore(release, "embedded.sql");
+        try (FileSystem zip = FileSystems.newFileSystem(recorded(release, "embedded.zip"))) {
             RecordedApplicationTests.copy(zip.getPath("/"), directory);
         }
 
@@ -114,11 +134,15 @@ class RecordedWorkTests {
                 .doesNotHaveDuplicates();
     }
 
-    private DataSource restore(String rows) throws IOException {
+    private static Path recorded(String release, String file) {
+        return recordingOf(release).resolve("fencing-1").resolve(file);
+    }
+
+    private static DataSource restore(String release, String rows) throws IOException {
         return databaseWith(
                 releasedSchema(release, "database"),
                 releasedSchema(release, "jdbc"),
-                new FileSystemResource(recorded.resolve(rows)));
+                new FileSystemResource(recorded(release, rows)));
     }
 
     private static DataSource databaseWith(Resource... scripts) {

@@ -2,30 +2,49 @@ package io.omnipaxos.faults.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.fixtures.Releases;
 import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 @EnabledOnOs(OS.LINUX)
 class ReleaseTests {
 
+    static final List<String> FILES =
+            List.of("io/omnipaxos/node/OmniPaxosNode.class", "io/omnipaxos/spring/LeaderOnly.class");
+
     @ParameterizedTest
-    @ValueSource(strings = {"io/omnipaxos/node/OmniPaxosNode.class", "io/omnipaxos/spring/LeaderOnly.class"})
-    void recordedJarsReplaceTheCurrentClasses(String file) throws IOException {
-        Release release = Release.recorded(Repository.release("0.4.0"));
+    @FieldSource("FILES")
+    void theLastReleaseReplacesTheCurrentClasses(String file) throws IOException {
+        assertComesOnlyFrom(Releases.last(), file);
+    }
+
+    @ParameterizedTest
+    @FieldSource("FILES")
+    @Tag("long")
+    void aReleaseWithFewerJarsReplacesTheCurrentClasses(String file) throws IOException {
+        assertComesOnlyFrom("0.4.0", file);
+    }
+
+    private static void assertComesOnlyFrom(String version, String file) throws IOException {
+        Path directory = Repository.release(version);
+        Release release = Release.recorded(directory);
 
         try (URLClassLoader loader = new URLClassLoader(release.urls(), null)) {
             assertThat(Collections.list(loader.getResources(file)))
                     .map(URL::toString)
                     .singleElement()
                     .asString()
-                    .contains("/released/0.4.0/");
+                    .contains(directory.toUri().toURL().toString());
         }
     }
 }

@@ -35,7 +35,7 @@ final class Nodes implements AutoCloseable {
 
     /** The system property {@code control} selects an earlier release, such as {@code 0.7.0}. */
     private static final Release RELEASE = Optional.ofNullable(System.getProperty("control"))
-            .map(version -> Release.recorded(Repository.file("integration-tests/released/" + version)))
+            .map(version -> Release.recorded(Repository.release(version)))
             .orElseGet(Release::current);
 
     final PostgresServer database = new PostgresServer();

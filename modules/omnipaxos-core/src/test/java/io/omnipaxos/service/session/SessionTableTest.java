@@ -118,6 +118,8 @@ class SessionTableTest {
     }
 
     @Test
+    @Tag("long")
+    @Tag("releases")
     void levelTwoIsThatOfTheReleasedTable() throws Exception {
         Path jar = Repository.release("0.3.0").resolve("omnipaxos-core-0.3.0.jar");
         ClassLoader current = getClass().getClassLoader();

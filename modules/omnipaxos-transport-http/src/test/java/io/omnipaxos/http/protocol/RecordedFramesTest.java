@@ -29,7 +29,7 @@ class RecordedFramesTest {
     private static final MessageCodec CODEC = new MessageCodec(RecordedMessages.MAX_BYTES);
     private static final MessageSigner SIGNER = new MessageSigner("the secret of the recorded frames");
     private static final RequestIdentity REQUEST = new RequestIdentity(1, 2, "boot", 1L << 40, "session", Lane.LOG, "");
-    private static final Batch HELLO = new Batch("recorded", 1, 2, "boot", List.of());
+    static final Batch HELLO = new Batch("recorded", 1, 2, "boot", List.of());
 
     private final String version;
     private final Map<String, byte[]> recorded;
@@ -52,29 +52,17 @@ class RecordedFramesTest {
         }
     }
 
-    @Test
-    void theReleaseDecodesCurrentFrames() throws Exception {
-        try (ReleasedNode release = new ReleasedNode(version)) {
-            for (Map.Entry<String, Message> message :
-                    RecordedMessages.of(version).entrySet()) {
-                byte[] understood = release.passOnFrameBody(CODEC.encode(HELLO), bodyOf(message.getValue()));
-
-                assertThat(frameOf(understood)).as(message.getKey()).isEqualTo(recorded.get(message.getKey()));
-            }
-        }
-    }
-
     private static Frame read(byte[] bytes) throws Exception {
         FrameReader reader = new FrameReader(RecordedMessages.MAX_BYTES);
         reader.readFrom(new ByteArrayInputStream(bytes));
         return reader.next();
     }
 
-    private static byte[] bodyOf(Message message) {
+    static byte[] bodyOf(Message message) {
         return CODEC.encodeMessages(RecordedMessages.batchOf(message).envelopes());
     }
 
-    private static byte[] frameOf(byte[] body) {
+    static byte[] frameOf(byte[] body) {
         return new Frame(REQUEST.counter(), SIGNER.signRequest(REQUEST, body), body).toBytes();
     }
 
