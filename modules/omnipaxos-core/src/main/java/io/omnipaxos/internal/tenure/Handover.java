@@ -54,7 +54,7 @@ final class Handover {
         CompletableFuture<Void> grantorReady = started.grantor().readyToRelease();
         unused = CompletableFuture.allOf(callbacksReturned, drained, grantorReady)
                 .thenRun(this::release)
-                // Without the release this node would keep a lease under which it admits no work.
+                // Stops the node, which would otherwise keep a lease under which it admits no work.
                 .exceptionally(failure -> {
                     started.releaseFailure().report(failure);
                     return null;
@@ -91,7 +91,7 @@ final class Handover {
         });
     }
 
-    /** Starts the drain timeout once. It interrupts only this tenure's work, because this node may lead again by then. */
+    /** Starts the timeout once. It ends the drain, and interrupts only this tenure's work, because this node may lead again by then. */
     void limitDrain(BooleanSupplier stillStarted, BooleanSupplier requestedByWork) {
         if (state.compareAndSet(State.DRAINING_WITHOUT_TIMEOUT, State.DRAINING)) {
             started.context().limit(drained, started.context().drainTimeout(), () -> {

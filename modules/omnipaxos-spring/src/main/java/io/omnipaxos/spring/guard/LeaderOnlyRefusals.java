@@ -21,7 +21,7 @@ final class LeaderOnlyRefusals {
         NOT_LEADER,
         /** This node leads, but the caller has the token of an earlier leadership. */
         EARLIER_TOKEN,
-        /** Such a call is never skipped, because it might have run after the full wait. */
+        /** Such a call is never skipped, because the full wait could have ended in its admission. */
         ABORTED_WAIT
     }
 
