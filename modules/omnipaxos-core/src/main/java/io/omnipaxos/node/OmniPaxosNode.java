@@ -269,8 +269,8 @@ public final class OmniPaxosNode implements ServiceLog, AutoCloseable {
      * Stands no more and, if this node leads, ends running work within its time and hands leadership over. Named leaderships are
      * drained and released too, which may take one more election timeout.
      *
-     * @return completes with whether leadership was given up, at the latest after the longer of the shutdown's drain
-     *     timeout and the revoke timeout; never fails
+     * @return completes with whether leadership was given up, at the latest after the shutdown's drain timeout and
+     *     the revoke timeout, which add up only if a callback waits for the work; never fails
      */
     public CompletableFuture<Boolean> handOver() {
         stopAdmitting();

@@ -11,7 +11,7 @@ public interface DataWriter {
 
     void writeTo(DataOutput out) throws IOException;
 
-    /** @throws UncheckedIOException if a text is too long for {@link DataOutput#writeUTF} */
+    /** Returns what the writer writes. Fails if a text is too long for {@link DataOutput#writeUTF}. */
     static byte[] bytes(DataWriter writer) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
         try {
