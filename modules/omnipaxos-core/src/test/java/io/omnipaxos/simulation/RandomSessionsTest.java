@@ -50,6 +50,11 @@ class RandomSessionsTest {
         assertThat(SessionSimulation.run(1_042_143_182, 1, 1)).isPositive();
     }
 
+    @Test
+    void followersCatchUpInSmallMessagesWithALeaderThatKeepsLongerTimeouts() {
+        assertThat(SessionSimulation.run(828_203_698, 1, 1)).isPositive();
+    }
+
     /** A tenth of the messages take up to 0.9 s, and delay all later ones. */
     @Test
     void anInterruptedExpiryCompletesOnceASlowNetworkRecovers() {

@@ -45,7 +45,7 @@ public final class SessionSimulation {
 
     /** Adds shutdowns with held locks, and nodes that catch up from a snapshot while their sessions last. */
     private Scenario withSessionFaults(Scenario drawn, long endMillis) {
-        SimulationSettings settings = drawn.settings();
+        SimulationSettings settings = withAttainableCatchUp(drawn.settings());
         List<Action> plan = new ArrayList<>();
         long span = 3 * TIMEOUT.toMillis();
         for (int left = endMillis > 2 * span ? random.nextInt(4) : 0; left > 0; left--) {
@@ -72,6 +72,18 @@ public final class SessionSimulation {
                         ? settings
                         : settings.withSnapshots(5 + random.nextInt(10), settings.messageBytes()),
                 plan);
+    }
+
+    /**
+     * A follower drops entries that overtake others, so reordering can limit its progress to one message for each heartbeat. If the
+     * messages are small and the leader keeps much longer timeouts, the sessions of lagging nodes write faster than that.
+     */
+    private static SimulationSettings withAttainableCatchUp(SimulationSettings drawn) {
+        boolean smallMessages =
+                drawn.messageBytes() < SimulationSettings.of(0, 1).messageBytes();
+        return smallMessages && RandomTimeouts.isFor(drawn.seed())
+                ? drawn.withLink(drawn.link().inOrder())
+                : drawn;
     }
 
     /** Runs seeds, fails at the first one with a violation, and returns how often a name or lock was granted. */
