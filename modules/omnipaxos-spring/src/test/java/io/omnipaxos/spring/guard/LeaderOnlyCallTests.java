@@ -162,6 +162,29 @@ class LeaderOnlyCallTests {
         assertThat(leadership.openAdmissions()).isZero();
     }
 
+    /** Every later handover would wait for an admission that stays open. */
+    @Test
+    @SuppressWarnings("try")
+    void endsTheAdmissionWhenTheCallFailsBeforeTheWork() {
+        leadership.lead(1);
+        CallObserver observer = mock(CallObserver.class);
+        Mockito.when(observer.observes(Mockito.any(), Mockito.anyBoolean())).thenReturn(true);
+        Mockito.when(observer.admit()).thenThrow(new IllegalStateException("broken"));
+
+        run(work -> {
+            try (var scope = CallObserver.CURRENT.bind(observer)) {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> work.record("not begun"))
+                        .withMessage("broken");
+            }
+            assertThat(work.done()).isEmpty();
+        });
+
+        Mockito.verify(observer).refused();
+        assertThat(leadership.admittedOn()).hasSize(1);
+        assertThat(leadership.openAdmissions()).isZero();
+    }
+
     @Test
     void countsAsRunningUntilTheFutureCompletes() {
         leadership.lead(1);
