@@ -39,7 +39,10 @@ final class ControlPlane {
         startApiServer();
         NODES.forEach(this::addNode);
         startControllers(false);
-        start("kube-scheduler", "--kubeconfig=kubeconfig --leader-elect=false --secure-port=0");
+        // The scheduler can miss that a pod's claim has become bound, and by default tries that pod again after five minutes.
+        start(
+                "kube-scheduler",
+                "--kubeconfig=kubeconfig --leader-elect=false --secure-port=0 --pod-max-in-unschedulable-pods-duration=5s");
         kubelet = new Kubelet(client);
         Machine.report("Kubernetes " + client.getKubernetesVersion().getGitVersion());
     }
