@@ -39,7 +39,8 @@ final class ControlPlane {
         startApiServer();
         NODES.forEach(this::addNode);
         startControllers(false);
-        // The scheduler can miss that a pod's claim has become bound, and by default tries that pod again after five minutes.
+        // The scheduler can miss that a pod's claim has become bound, and by default tries that pod again after five
+        // minutes.
         start(
                 "kube-scheduler",
                 "--kubeconfig=kubeconfig --leader-elect=false --secure-port=0 --pod-max-in-unschedulable-pods-duration=5s");

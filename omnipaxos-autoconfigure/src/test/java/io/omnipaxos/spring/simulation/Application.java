@@ -2,6 +2,7 @@ package io.omnipaxos.spring.simulation;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
@@ -51,6 +52,8 @@ final class Application implements SimulatedApplication {
     private final Map<Long, Reign> reigns = new TreeMap<>();
     private final List<Work> works = new ArrayList<>();
     private final Map<String, LateBean> lateBeans = new LinkedHashMap<>();
+    private Duration lastWorkReturned = Duration.ZERO;
+    private boolean handoverSparesRuns;
     private @Nullable OmniPaxosNode node;
     private @Nullable Reign reign;
     private @Nullable Long owedElected;
@@ -104,6 +107,7 @@ final class Application implements SimulatedApplication {
             public void handover(long successor, String reason, CompletionStage<Boolean> over) {
                 // The lease may have run out just now.
                 reigns.values().stream().reduce((former, later) -> later).ifPresent(last -> last.ending(now()));
+                handoverSparesRuns = ClusterLeadership.of(node().leadership()).sparesRuns();
             }
         });
     }
@@ -240,9 +244,17 @@ final class Application implements SimulatedApplication {
                 !isBlocking() || Thread.currentThread().isInterrupted(),
                 () -> "leaves work of " + given.token() + " behind without interrupting it");
         expectEnded(given, "when the lease is given up after " + took.toMillis() + " ms");
+        // A deferred membership change starts its drain timeout only after the running work, or at a later shutdown.
+        boolean working = inMethod != null || works.stream().anyMatch(Work::isRunning);
+        Duration sinceWork = working ? Duration.ZERO : now().minus(lastWorkReturned);
+        Duration limited = handoverSparesRuns && sinceWork.compareTo(took) < 0 ? sinceWork : took;
         expect(
-                !cluster.isCalm() || took.compareTo(longestHandover()) <= 0,
-                () -> "took " + took.toMillis() + " ms to give the lease up");
+                !cluster.isCalm() || limited.compareTo(longestHandover()) <= 0,
+                () -> "took " + limited.toMillis() + " ms to give the lease up");
+    }
+
+    void workReturned() {
+        lastWorkReturned = now();
     }
 
     private boolean isBlocking() {
@@ -544,6 +556,7 @@ final class Application implements SimulatedApplication {
         } finally {
             work.end(true);
             inMethod = null;
+            workReturned();
         }
         expect(!Thread.currentThread().isInterrupted(), () -> "the interruption of work outlives it");
     }

@@ -38,6 +38,11 @@ class SpringScenariosTests {
     }
 
     @Test
+    void aDeferredMembershipChangeWaitsForWorkBeyondTheDrainTimeout() {
+        assertThat(run(348_554_775).works).isPositive();
+    }
+
+    @Test
     void aSeedGivesTheSameRunTwice() {
         long from = Long.getLong("from", 0);
         for (long seed = from; seed < from + 3; seed++) {

@@ -47,6 +47,7 @@ final class Work {
     void end(boolean well) {
         if (isRunning()) {
             ended = application.now();
+            application.workReturned();
             if (well) {
                 done.complete(null);
             } else {
