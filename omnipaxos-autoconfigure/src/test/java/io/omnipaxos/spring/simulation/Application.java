@@ -21,6 +21,7 @@ import io.omnipaxos.spring.node.NodeStart;
 import io.omnipaxos.spring.simulation.Told.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,8 @@ final class Application implements SimulatedApplication {
     private final List<Work> works = new ArrayList<>();
     private final Map<String, LateBean> lateBeans = new LinkedHashMap<>();
     private Duration lastWorkReturned = Duration.ZERO;
-    private boolean handoverSparesRuns;
+    private boolean deferredMembershipChange;
+    private Duration shutdownBegan = FOREVER;
     private @Nullable OmniPaxosNode node;
     private @Nullable Reign reign;
     private @Nullable Long owedElected;
@@ -107,7 +109,8 @@ final class Application implements SimulatedApplication {
             public void handover(long successor, String reason, CompletionStage<Boolean> over) {
                 // The lease may have run out just now.
                 reigns.values().stream().reduce((former, later) -> later).ifPresent(last -> last.ending(now()));
-                handoverSparesRuns = ClusterLeadership.of(node().leadership()).sparesRuns();
+                deferredMembershipChange = reason.startsWith("the next configuration is")
+                        && ClusterLeadership.of(node().leadership()).sparesRuns();
             }
         });
     }
@@ -135,9 +138,10 @@ final class Application implements SimulatedApplication {
                         () -> context.publishEvent(new ContextClosedEvent(context)), hook -> new Thread(hook).start())
                 .join();
         closing = true;
-        process.after(
-                cluster.logarithmic(1, 50),
-                () -> context.getBean(NodeCandidacy.class).stop(handedOver));
+        process.after(cluster.logarithmic(1, 50), () -> {
+            shutdownBegan = now();
+            context.getBean(NodeCandidacy.class).stop(handedOver);
+        });
     }
 
     @Override
@@ -244,13 +248,18 @@ final class Application implements SimulatedApplication {
                 !isBlocking() || Thread.currentThread().isInterrupted(),
                 () -> "leaves work of " + given.token() + " behind without interrupting it");
         expectEnded(given, "when the lease is given up after " + took.toMillis() + " ms");
-        // A deferred membership change starts its drain timeout only after the running work, or at a later shutdown.
-        boolean working = inMethod != null || works.stream().anyMatch(Work::isRunning);
-        Duration sinceWork = working ? Duration.ZERO : now().minus(lastWorkReturned);
-        Duration limited = handoverSparesRuns && sinceWork.compareTo(took) < 0 ? sinceWork : took;
+        Duration limited = deferredMembershipChange
+                ? Collections.min(List.of(took, now().minus(latestStartOfDeferredTimeout())))
+                : took;
         expect(
                 !cluster.isCalm() || limited.compareTo(longestHandover()) <= 0,
                 () -> "took " + limited.toMillis() + " ms to give the lease up");
+    }
+
+    /** A deferred membership change starts its drain timeout when the running work has ended, or at a shutdown. */
+    private Duration latestStartOfDeferredTimeout() {
+        boolean working = inMethod != null || works.stream().anyMatch(Work::isRunning);
+        return Collections.min(List.of(working ? now() : lastWorkReturned, shutdownBegan));
     }
 
     void workReturned() {

@@ -46,6 +46,19 @@ class HandoverSimulationTests {
     }
 
     @Test
+    void aResignationDoesNotWaitForWorkBeyondTheDrainTimeout() {
+        simulation.startAll();
+        simulation.runUntil(() -> !cluster.leaders().isEmpty(), SOON);
+        long pid = cluster.leaders().get(0);
+        cluster.application(pid).work(DRAIN.multipliedBy(2), false);
+        perform(ActionKind.RESIGN, pid);
+
+        simulation.runUntil(() -> cluster.leaders().stream().anyMatch(leader -> leader != pid), DRAIN.multipliedBy(3));
+
+        cluster.check();
+    }
+
+    @Test
     void workKeepsItsTokenWhileAnotherThreadClosesTheContext() {
         simulation.startAll();
         simulation.runUntil(() -> !cluster.leaders().isEmpty(), SOON);
