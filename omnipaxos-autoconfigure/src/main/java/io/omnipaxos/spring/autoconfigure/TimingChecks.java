@@ -93,24 +93,22 @@ final class TimingChecks {
 
     /** What of a lease is left if this clock is as slow and the follower's as fast as they may be. */
     private double usable(Duration lease) {
-        return lease.toNanos() * usableFraction();
-    }
-
-    private double usableFraction() {
-        return LeaseTerms.heldFraction(settings.maxClockDrift());
+        double usable = lease.toNanos() * LeaseTerms.heldFraction(settings.maxClockDrift());
+        long tick = properties.tickInterval().toNanos();
+        // NodeSettings rounds the lease down, but also the heartbeat, which leaves room unless it has whole ticks.
+        return settings.heartbeatInterval().toNanos() % tick == 0 ? Math.floor(usable) : usable;
     }
 
     /** Up to five ticks heartbeats come with each tick; in a longer lease they take three fifths. */
     private String leastLease() {
-        double ticks = 4 / usableFraction();
-        if (ticks >= 5) {
-            ticks = 1 / (usableFraction() - 0.6);
-        }
+        double usable = LeaseTerms.heldFraction(settings.maxClockDrift());
+        double ticks = 4 / usable < 5 ? 4 / usable : 1 / (usable - 0.6);
         if (ticks < 0 || ticks > 1000) {
             return "with that much drift no lease can be kept: lower omnipaxos.lease.max-clock-drift, for example to"
                     + " 1%";
         }
-        int whole = (int) Math.floor(ticks) + 1;
+        // The limit itself is too short, and a rounding error can put it just below a whole number.
+        int whole = (int) Math.floor(ticks + 1e-9) + 1;
         return "write at least " + whole + " ticks in omnipaxos.election-tick-timeout and "
                 + PropertyText.of(properties.tickInterval().multipliedBy(whole))
                 + " in omnipaxos.lease.duration, if it is set";

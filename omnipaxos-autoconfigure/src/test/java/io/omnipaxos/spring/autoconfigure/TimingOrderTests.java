@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.lease.LeaseTerms;
@@ -44,6 +45,29 @@ class TimingOrderTests {
         assertThat(millis(timings.grace())).isEqualTo(grace);
         assertThat(millis(timings.session())).isEqualTo(session);
         assertThat(node.appendTimeout()).isEqualTo(Duration.ofMillis(call));
+    }
+
+    /** With this drift, 15 ticks leave exactly the time that the heartbeats need. */
+    @ParameterizedTest
+    @CsvSource({"50ms, 5", "50ms, 15", "359ms, 15"})
+    void aLeaseThatIsTooShortIsRefusedWithAdviceThatWorks(String tick, String ticks) {
+        Map<String, String> properties = new LinkedHashMap<>(
+                Map.of("tick-interval", tick, "election-tick-timeout", ticks, "lease.max-clock-drift", "20%"));
+
+        assertThatExceptionOfType(BindException.class)
+                .isThrownBy(() -> bind(properties))
+                .withStackTraceContaining("write at least 16 ticks");
+
+        properties.put("election-tick-timeout", "16");
+        assertThat(node(bind(properties)).electionTicks()).isEqualTo(16);
+    }
+
+    @Test
+    void aLeaseAtTheLimitIsAcceptedIfItsHeartbeatIsRoundedDownToWholeTicks() {
+        Map<String, String> properties =
+                Map.of("tick-interval", "80ms", "lease.duration", "575ms", "lease.max-clock-drift", "15%");
+
+        assertThat(node(bind(properties)).heartbeatTicks()).isEqualTo(1);
     }
 
     @Test
