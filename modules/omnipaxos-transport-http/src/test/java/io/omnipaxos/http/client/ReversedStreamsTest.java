@@ -316,13 +316,20 @@ class ReversedStreamsTest {
     @Test
     void noHeartbeatFollowsOneWhoseResponseIsLate() throws Exception {
         HttpTransportSettings settings = patient(1, SECRET);
-        start(settings);
+        StreamTap toOne = closedLater(new StreamTap(start(settings)));
+        pair.addresses.put(1L, URI.create("http://127.0.0.1:" + toOne.port()));
         Relay toTwo = closedLater(new Relay(start(patient(2, SECRET))));
         pair.addresses.put(2L, URI.create("http://127.0.0.1:" + toTwo.port()));
         pair.awaitStreams();
         pair.assertBothLanesWork();
 
+        // A node that hears its peer may send. So no request may follow, and no earlier frame may be in flight.
+        toOne.forwardOnlyStreams();
+        List<Envelope> lastHeard = List.of(Nodes.heartbeat(2, 1, 4710));
+        pair.node(2).send(lastHeard);
+        pair.assertArrive(lastHeard);
         toTwo.cut(Relay.Fault.HANG);
+
         List<Envelope> first = List.of(Nodes.heartbeat(1, 2, 4711));
         pair.node(1).send(first);
         pair.assertArrive(first);

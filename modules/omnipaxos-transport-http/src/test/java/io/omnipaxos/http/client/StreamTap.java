@@ -29,7 +29,9 @@ final class StreamTap implements AutoCloseable {
 
     private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final List<Socket> requestSockets = new CopyOnWriteArrayList<>();
     private final int target;
+    private volatile boolean onlyStreams;
     private volatile int faultyPort;
 
     interface Fault {
@@ -43,6 +45,14 @@ final class StreamTap implements AutoCloseable {
 
     int port() {
         return server.getLocalPort();
+    }
+
+    /** Closes the open and future connections that carry requests instead of a stream. */
+    void forwardOnlyStreams() throws IOException {
+        onlyStreams = true;
+        for (Socket socket : requestSockets) {
+            socket.close();
+        }
     }
 
     private void accept() {
@@ -66,6 +76,11 @@ final class StreamTap implements AutoCloseable {
             boolean stream = head.contains(ReversedStreams.PROTOCOL);
             if (stream) {
                 requests.add(head);
+            } else {
+                requestSockets.add(client);
+                if (onlyStreams) {
+                    return;
+                }
             }
             node.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
             Nodes.THREADS.execute(() -> respond(node, client, stream && head.contains("Lane: log")));
