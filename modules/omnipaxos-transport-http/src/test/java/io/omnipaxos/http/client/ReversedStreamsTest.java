@@ -251,6 +251,8 @@ class ReversedStreamsTest {
     void aCloneTakesNoStream(String secret) throws Exception {
         StreamTap tap = startTapped(secret);
         pair.awaitStreams();
+        // May include a refused request that was sent before node 1 had a response from node 2.
+        List<String> requestsOfMember = List.copyOf(tap.requests);
         HttpTransport clone = closedLater(Nodes.transport(patient(2, secret), pair.addresses::get));
         Inbox inboxOfClone = new Inbox();
         clone.start(inboxOfClone);
@@ -263,7 +265,7 @@ class ReversedStreamsTest {
         }
 
         assertThat(inboxOfClone.received).isEmpty();
-        assertThat(tap.requests).hasSize(2);
+        assertThat(tap.requests).isEqualTo(requestsOfMember);
         assertThat(pair.changes(1)).containsExactly("active");
     }
 
