@@ -9,11 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.dsl.IntegrationFlow;
@@ -30,15 +27,11 @@ import org.springframework.messaging.support.GenericMessage;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
-@ExtendWith(OutputCaptureExtension.class)
 class IntegrationFlowTests {
 
-    private static final String WARNING = "is a flow that begins with a channel";
-    private static final String PUBLISHER_WARNING = "is a flow that begins with a Publisher";
-
     @ParameterizedTest
-    @ValueSource(classes = {Polling.class, Adapter.class, SharedProducer.class, Reactive.class})
-    void onlyTheLeaderRunsTheSource(Class<?> flow, CapturedOutput output) {
+    @ValueSource(classes = {Polling.class, Adapter.class, SharedProducer.class})
+    void onlyTheLeaderRunsTheSource(Class<?> flow) {
         Applications.withTestLeadership(Handled.class, flow).run(context -> {
             AbstractEndpoint source = context.getBean("source", AbstractEndpoint.class);
             Handled handled = context.getBean(Handled.class);
@@ -54,13 +47,10 @@ class IntegrationFlowTests {
                 assertThat(source.isRunning()).isFalse();
             }
         });
-
-        assertThat(output).doesNotContain(WARNING);
-        assertThat(output.getAll().contains(PUBLISHER_WARNING)).isEqualTo(flow == Reactive.class);
     }
 
     @Test
-    void aPublisherWithinAProducerIsSubscribedOnlyOnTheLeader(CapturedOutput output) {
+    void aPublisherWithinAProducerIsSubscribedOnlyOnTheLeader() {
         Applications.withTestLeadership(Handled.class, ReactiveProducer.class).run(context -> {
             Sinks.Many<Message<?>> rows = context.getBean(ReactiveProducer.class).rows;
             for (String row : List.of("first", "second")) {
@@ -72,23 +62,26 @@ class IntegrationFlowTests {
 
             assertThat(context.getBean(Handled.class).payloads).containsExactly("first", "second");
         });
-
-        assertThat(output).doesNotContain(WARNING, PUBLISHER_WARNING);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"orders", "events", "store"})
-    void aFollowerLosesNothingThatIsSentToAChannel(String channel, CapturedOutput output) {
+    @Test
+    void aFollowerLosesNothingThatIsSentToASharedFlow() {
         Applications.withTestLeadership(Handled.class, Channels.class).run(context -> {
-            context.getBean(channel, MessageChannel.class).send(new GenericMessage<>("order"));
+            context.getBean("store", MessageChannel.class).send(new GenericMessage<>("order"));
 
             await().untilAsserted(() ->
                     assertThat(context.getBean(Handled.class).payloads).containsExactly("order"));
         });
+    }
 
-        assertThat(output.getAll().lines().filter(line -> line.contains(WARNING)))
-                .hasSize(2);
-        assertThat(output).contains("'direct' " + WARNING, "'subscriber' " + WARNING);
+    @ParameterizedTest
+    @ValueSource(classes = {Reactive.class, Direct.class, Subscriber.class})
+    void aFlowThatCannotBeLimitedToTheLeaderIsRefused(Class<?> flow) {
+        Applications.withTestLeadership(Handled.class, flow)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining(
+                                "is a flow that begins with a " + (flow == Reactive.class ? "Publisher" : "channel")));
     }
 
     private static IntegrationFlowBuilder polling(Handled handled) {
@@ -207,12 +200,18 @@ class IntegrationFlowTests {
                     .handle(handled::add)
                     .get();
         }
+    }
+
+    static class Direct {
 
         @Bean
         @LeaderLifecycle
         IntegrationFlow direct(Handled handled) {
             return IntegrationFlow.from("orders").handle(handled::add).get();
         }
+    }
+
+    static class Subscriber {
 
         @Bean
         @LeaderLifecycle

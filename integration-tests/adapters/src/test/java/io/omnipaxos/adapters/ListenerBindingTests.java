@@ -178,7 +178,7 @@ class ListenerBindingTests {
             registry.getListenerContainer("manual").start();
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         void stop() {
             registry.getListenerContainer("manual").stop();
         }

@@ -55,7 +55,7 @@ class LeadershipProgram extends Program {
         cluster.pauses().awaitReached("audit");
 
         CompletableFuture<Void> handover = inBackground(cluster::handOver);
-        awaitEntries("tenure " + formerToken, 4);
+        awaitEntries("tenure " + formerToken, 3);
         assertThat(former.leadership().isLeader()).isFalse();
         assertThat(cluster.other(former).leadership().isLeader()).isFalse();
         cluster.pauses().resume("audit");
@@ -155,7 +155,7 @@ class LeadershipProgram extends Program {
             journal.add("tenure " + tenure.fencingToken(), "elected");
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(/* upgrade: stopsWork = true */ )
         void revoked(Tenure tenure) {
             journal.add("tenure " + tenure.fencingToken(), "revoked");
         }
@@ -173,8 +173,10 @@ class LeadershipProgram extends Program {
         }
 
         @EventListener
-        void on(LeaderRevokedEvent event) {
-            journal.add("tenure " + event.tenure().fencingToken(), "revoked event");
+        void onAny(Object event) {
+            if (event instanceof LeaderRevokedEvent revoked) {
+                journal.add("tenure " + revoked.tenure().fencingToken(), "revoked event");
+            }
         }
     }
 

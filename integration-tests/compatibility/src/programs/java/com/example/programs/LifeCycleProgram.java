@@ -8,6 +8,7 @@ import com.example.support.Node;
 import com.example.support.Program;
 import com.example.support.Work;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.WhileLeader;
@@ -25,7 +26,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class LifeCycleProgram extends Program {
 
     LifeCycleProgram() {
-        super(Shop.class);
+        super(Shop.class, "omnipaxos.handover.drain-timeout=5s");
     }
 
     @Test
@@ -77,7 +78,8 @@ class LifeCycleProgram extends Program {
             Thread helper = new Thread(() -> cache.warm("on a new thread"));
             helper.start();
             helper.join(30_000);
-            POOL.submit(() -> cache.warm("on a pool")).get(30, TimeUnit.SECONDS);
+            POOL.submit(WorkContext.current().wrap(() -> cache.warm("on a pool")))
+                    .get(30, TimeUnit.SECONDS);
             warm = true;
         }
 
@@ -105,8 +107,7 @@ class LifeCycleProgram extends Program {
             transactions.executeWithoutResult(status -> {
                 listening = true;
                 try {
-                    // Ends before the drain timeout, so that the handover cannot depend on that.
-                    new CountDownLatch(1).await(50, TimeUnit.SECONDS);
+                    new CountDownLatch(1).await();
                 } catch (InterruptedException stopped) {
                     stoppedUnderItsLease = leadership.holdsLease(leadership.fencingToken());
                 }

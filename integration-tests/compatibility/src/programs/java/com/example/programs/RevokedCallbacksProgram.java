@@ -98,7 +98,7 @@ class RevokedCallbacksProgram extends Program {
             consume(leadership, "import", 45);
         }
 
-        @OnLeaderRevoked(name = "import")
+        @OnLeaderRevoked(name = "import", usedByWork = true)
         void saveSlowly() throws InterruptedException {
             Thread.sleep(2000);
             journal.add("import", "saved");
@@ -109,7 +109,7 @@ class RevokedCallbacksProgram extends Program {
             consume(leadership, "unordered", 15);
         }
 
-        @OnLeaderRevoked(name = "unordered")
+        @OnLeaderRevoked(name = "unordered", usedByWork = true)
         void saveUnordered() {
             journal.add("unordered", "saved");
         }
@@ -119,7 +119,7 @@ class RevokedCallbacksProgram extends Program {
             consume(leadership, "ordered", 5);
         }
 
-        @OnLeaderRevoked(name = "ordered")
+        @OnLeaderRevoked(name = "ordered", usedByWork = true)
         @Order(1)
         void saveOrdered() {
             journal.add("ordered", "saved");
@@ -130,7 +130,7 @@ class RevokedCallbacksProgram extends Program {
             consume(leadership, "dependent", 5);
         }
 
-        @OnLeaderRevoked(name = "dependent")
+        @OnLeaderRevoked(name = "dependent", usedByWork = true)
         void saveForTotals() {
             journal.add("dependent", "saved");
         }
@@ -153,7 +153,7 @@ class RevokedCallbacksProgram extends Program {
 
     record Totals(Consumer consumer, Journal journal) {
 
-        @OnLeaderRevoked(name = "dependent")
+        @OnLeaderRevoked(name = "dependent", usedByWork = true)
         void total() {
             journal.add("dependent", "totalled");
         }
@@ -161,12 +161,12 @@ class RevokedCallbacksProgram extends Program {
 
     static class Connection extends Work {
 
-        @OnLeaderRevoked(name = "unordered")
+        @OnLeaderRevoked(name = "unordered" /* upgrade: , stopsWork = true */)
         void closeUnordered() {
             journal.add("unordered", "closed");
         }
 
-        @OnLeaderRevoked(name = "ordered")
+        @OnLeaderRevoked(name = "ordered", usedByWork = true)
         @Order(2)
         void closeOrdered() {
             journal.add("ordered", "closed");
@@ -194,7 +194,7 @@ class RevokedCallbacksProgram extends Program {
             }
         }
 
-        @OnLeaderRevoked(name = "export")
+        @OnLeaderRevoked(name = "export" /* upgrade: , stopsWork = true */)
         void stop() {
             stop.countDown();
         }

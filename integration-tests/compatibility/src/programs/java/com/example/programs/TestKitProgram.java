@@ -100,7 +100,7 @@ class TestKitProgram {
             this.counts = counts;
         }
 
-        @LeaderOnly
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
         @Scheduled(cron = Program.NEVER)
         public void settle() {
             counts.put("all", count() + 1);

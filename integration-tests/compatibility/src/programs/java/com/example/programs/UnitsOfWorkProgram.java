@@ -37,7 +37,7 @@ class UnitsOfWorkProgram extends Program {
     private Journal journal;
 
     UnitsOfWorkProgram() {
-        super(Shop.class);
+        super(Shop.class, "omnipaxos.handover.drain-timeout=9s");
     }
 
     @BeforeEach

@@ -7,6 +7,7 @@ import com.example.support.Application;
 import com.example.support.Node;
 import com.example.support.Program;
 import com.example.support.Work;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.OnLeaderElected;
@@ -50,15 +51,6 @@ class WaitingCallsProgram extends Program {
         cluster.pauses().resumeAll();
     }
 
-    @Test
-    void aTransactionCommitsWhileASlowCallbackRuns() {
-        Node leader = electAndPauseAt("slow");
-
-        get(leader, "/order/slow").join();
-
-        assertThat(entries("slow")).containsExactly("ordered", "not loaded");
-    }
-
     /** Repeats, because a busy machine can make any callback slow. */
     @Test
     void aTransactionWaitsForAQuickCallback() {
@@ -81,7 +73,7 @@ class WaitingCallsProgram extends Program {
         Prices prices = cluster.follower().bean(Prices.class);
 
         elect(() -> {
-            Future<?> warming = pool.submit(() -> prices.touch("pool"));
+            Future<?> warming = pool.submit(WorkContext.current().wrap(() -> prices.touch("pool")));
             pool.shutdown();
             for (int poll = 0; poll < 10 && !warming.isDone(); poll++) {
                 Thread.sleep(1000);
@@ -171,6 +163,7 @@ class WaitingCallsProgram extends Program {
     static class Prices extends Work {
 
         private final AtomicReference<Executable> nextLoad = new AtomicReference<>(() -> {});
+        private volatile boolean loaded;
         private volatile CountDownLatch discarded = new CountDownLatch(0);
 
         void loadNextWith(Executable load) {
@@ -181,16 +174,22 @@ class WaitingCallsProgram extends Program {
         void load() throws Throwable {
             nextLoad.getAndSet(() -> {}).execute();
             discarded = new CountDownLatch(1);
+            loaded = true;
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(usedByWork = true)
         void discard() {
+            loaded = false;
+        }
+
+        @OnLeaderRevoked(/* upgrade: stopsWork = true */ )
+        void stop() {
             discarded.countDown();
         }
 
         @LeaderOnly(otherwise = Otherwise.SKIP)
         void touch(String topic) {
-            journal.add(topic, discarded.getCount() > 0 ? "loaded" : "not loaded");
+            journal.add(topic, loaded ? "loaded" : "not loaded");
         }
 
         @LeaderOnly(otherwise = Otherwise.SKIP)

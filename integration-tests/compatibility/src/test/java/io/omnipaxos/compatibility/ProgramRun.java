@@ -66,7 +66,7 @@ final class ProgramRun {
         FileSystemUtils.deleteRecursively(directory);
         Files.createDirectories(directory);
 
-        execute(library.classPath(List.of(programs.classes())), names);
+        execute(library.classPath(programs.classesFor(library)), names);
 
         Properties failures = new Properties();
         try (Reader reader = Files.newBufferedReader(directory.resolve("results.properties"))) {

@@ -1,7 +1,9 @@
 package io.omnipaxos.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnipaxos.leadership.NotLeaderException;
 import java.util.Map;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -73,7 +75,8 @@ class CuratorExamplesTests {
     void withBothANodeThatDoesNotLeadDoesNotStandForTheLatch() throws Exception {
         try (ExampleNode follower =
                 ExampleNode.neverLeading(context -> client(context, ofNewNode), PollerWithCuratorOnLeader.class)) {
-            follower.get(PollerWithCuratorOnLeader.class).poll();
+            assertThatThrownBy(follower.get(PollerWithCuratorOnLeader.class)::poll)
+                    .isInstanceOf(NotLeaderException.class);
 
             assertThat(follower.get(CuratorFramework.class).checkExists().forPath(LATCH))
                     .isNull();
@@ -89,7 +92,7 @@ class CuratorExamplesTests {
             poller.stand();
             ofNewNode.awaitState("open");
 
-            poller.poll();
+            assertThatThrownBy(poller::poll).isInstanceOf(NotLeaderException.class);
 
             assertThat(ofNewNode.polls()).isZero();
             poller.stepDown();

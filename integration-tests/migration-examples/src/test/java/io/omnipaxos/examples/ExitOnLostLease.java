@@ -22,7 +22,7 @@ class ExitOnLostLease {
     }
 
     /** In a planned change the lease is still held while this is called. */
-    @OnLeaderRevoked
+    @OnLeaderRevoked(stopsWork = true)
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void revoked(Leadership leadership, Tenure tenure) {
         if (!leadership.holdsLease(tenure.fencingToken())) {

@@ -1,7 +1,9 @@
 package io.omnipaxos.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnipaxos.leadership.NotLeaderException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
@@ -56,7 +58,8 @@ class IntegrationExamplesTests {
     void withBothANodeThatDoesNotLeadDoesNotStandForTheLock() {
         try (ExampleNode follower =
                 ExampleNode.neverLeading(context -> sharing(context, ofNewNode), PollerWithIntegrationOnLeader.class)) {
-            follower.get(PollerWithIntegrationOnLeader.class).poll();
+            assertThatThrownBy(follower.get(PollerWithIntegrationOnLeader.class)::poll)
+                    .isInstanceOf(NotLeaderException.class);
 
             assertThat(locks.obtain("poller").tryLock()).isTrue();
             assertThat(ofNewNode.polls()).isZero();
@@ -71,7 +74,7 @@ class IntegrationExamplesTests {
             poller.stand();
             ofNewNode.awaitState("open");
 
-            poller.poll();
+            assertThatThrownBy(poller::poll).isInstanceOf(NotLeaderException.class);
 
             assertThat(ofNewNode.polls()).isZero();
             poller.stepDown();

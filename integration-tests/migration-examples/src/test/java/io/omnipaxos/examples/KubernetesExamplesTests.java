@@ -1,7 +1,9 @@
 package io.omnipaxos.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnipaxos.leadership.NotLeaderException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +64,8 @@ class KubernetesExamplesTests {
     void withBothAPodThatDoesNotLeadDoesNotStandForTheRecord() {
         try (ExampleNode follower = ExampleNode.neverLeading(
                 context -> pod(context, "new", ofNewPod, false), PollerWithKubernetesOnLeader.class)) {
-            follower.get(PollerWithKubernetesOnLeader.class).poll();
+            assertThatThrownBy(follower.get(PollerWithKubernetesOnLeader.class)::poll)
+                    .isInstanceOf(NotLeaderException.class);
 
             assertThat(follower.get(LeaderInitiator.class).isRunning()).isFalse();
             assertThat(ofNewPod.polls()).isZero();
@@ -77,7 +80,7 @@ class KubernetesExamplesTests {
             poller.granted();
             ofNewPod.awaitState("open");
 
-            poller.poll();
+            assertThatThrownBy(poller::poll).isInstanceOf(NotLeaderException.class);
 
             assertThat(ofNewPod.polls()).isZero();
         }

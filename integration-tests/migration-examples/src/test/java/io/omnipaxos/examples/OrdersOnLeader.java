@@ -21,7 +21,7 @@ class OrdersOnLeader {
         orders.start();
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(stopsWork = true)
     void stop() {
         orders.stop();
     }

@@ -1,7 +1,9 @@
 package io.omnipaxos.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnipaxos.leadership.NotLeaderException;
 import org.junit.jupiter.api.Test;
 
 /** Docs: where each migration to a standing leader ends. */
@@ -25,7 +27,7 @@ class PollerOnLeaderTests {
     void nobodyElsePolls() {
         try (ExampleNode follower = ExampleNode.neverLeading(
                 context -> context.registerBean(Inbox.class, () -> inbox), PollerOnLeader.class)) {
-            follower.get(PollerOnLeader.class).poll();
+            assertThatThrownBy(follower.get(PollerOnLeader.class)::poll).isInstanceOf(NotLeaderException.class);
         }
 
         assertThat(inbox.polls()).isZero();

@@ -32,7 +32,7 @@ class PollerWithCuratorOnLeader implements LeaderLatchListener {
         ours.start();
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(stopsWork = true)
     void stepDown() throws IOException {
         LeaderLatch ours = latch;
         latch = null;

@@ -38,7 +38,7 @@ class PollerWithIntegrationOnLeader {
         ours.start();
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(stopsWork = true)
     void stepDown() {
         LockRegistryLeaderInitiator ours = initiator;
         initiator = null;

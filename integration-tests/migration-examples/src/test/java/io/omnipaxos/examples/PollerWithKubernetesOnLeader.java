@@ -28,7 +28,7 @@ class PollerWithKubernetesOnLeader {
         initiator.start();
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(stopsWork = true)
     void stepDown() {
         initiator.stop();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 
+import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.shedlock.MigratingLockProvider;
 import io.omnipaxos.spring.shedlock.OmniPaxosLockProvider;
@@ -75,7 +76,8 @@ class ShedLockExamplesTests {
                         context -> sharing(context, reports), SharedLocks.class, ReportWithShedLockOnLeader.class);
                 ExampleNode old = ExampleNode.old(
                         context -> sharing(context, reports), SharedLocks.class, ReportWithShedLock.class)) {
-            follower.get(ReportWithShedLockOnLeader.class).write();
+            assertThatThrownBy(follower.get(ReportWithShedLockOnLeader.class)::write)
+                    .isInstanceOf(NotLeaderException.class);
             assertThat(written).hasValue(0);
 
             old.get(ReportWithShedLock.class).write();
@@ -88,7 +90,7 @@ class ShedLockExamplesTests {
         try (ExampleNode leader = ExampleNode.leading(context -> sharing(context, reports), ReportOnLeader.class);
                 ExampleNode follower =
                         ExampleNode.neverLeading(context -> sharing(context, reports), ReportOnLeader.class)) {
-            follower.get(ReportOnLeader.class).write();
+            assertThatThrownBy(follower.get(ReportOnLeader.class)::write).isInstanceOf(NotLeaderException.class);
             assertThat(written).hasValue(0);
 
             leader.get(ReportOnLeader.class).write();

@@ -53,7 +53,7 @@ class RefusedCodeTests {
             SuspendingMigration::class to "runBlocking(WorkContextElement())",
             TaskWithResult::class to "result Unit",
             EndlessTask::class to "result Unit",
-            OverlapWithoutJob::class to "@Exclusive(otherwise = SKIP)",
+            UnsubscribedCallback::class to "block()",
         ).forEach { (bean, advice) -> assertThat(faults(runner.withBean(bean.java))).contains(advice) }
     }
 
@@ -99,7 +99,6 @@ class RefusedCodeTests {
         runner.withBean("traps", Traps::class.java).withBean(Scheduling::class.java).run { assertThat(it).hasNotFailed() }
 
         mapOf(
-            "elected() returns a Mono" to "block()",
             "Traps.remind\$" to "job = \"traps.remind\\\$",
             "Traps.settle\$" to "key = \"'" + Traps::class.java.name.replace("\$", "\\\$") + ".settle\\\$",
         ).forEach { (finding, advice) -> assertThat(output.all.lines()).anyMatch { finding in it && advice in it } }
@@ -151,10 +150,10 @@ class RefusedCodeTests {
     }
 
     @Component
-    class OverlapWithoutJob {
+    class UnsubscribedCallback {
 
-        @LeaderOnly(preventOverlap = true)
-        fun run() {}
+        @OnLeaderElected
+        fun elected(): Mono<Void> = Mono.empty()
     }
 
     class FencedTask {
@@ -194,9 +193,6 @@ class RefusedCodeTests {
 
     @Component
     class Traps {
-
-        @OnLeaderElected
-        fun elected(): Mono<Void> = Mono.empty()
 
         @LeaderOnly
         @Scheduled(cron = "@yearly")

@@ -13,25 +13,22 @@ import kotlinx.coroutines.withContext
 import kotlinx.coroutines.yield
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.Test
-import org.junit.jupiter.api.extension.ExtendWith
 import org.springframework.boot.autoconfigure.AutoConfigurations
 import org.springframework.boot.test.context.runner.ApplicationContextRunner
-import org.springframework.boot.test.system.CapturedOutput
-import org.springframework.boot.test.system.OutputCaptureExtension
 import org.springframework.context.event.EventListener
 import org.springframework.stereotype.Component
 
-@ExtendWith(OutputCaptureExtension::class)
 class StartupTests {
     private val runner = ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(OmniPaxosAutoConfiguration::class.java))
         .withPropertyValues("omnipaxos.enabled=false")
 
     @Test
-    fun `warns about each form of self-invocation and no other call`(output: CapturedOutput) {
-        runner.withUserConfiguration(Payments::class.java).run { assertThat(it).hasNotFailed() }
+    fun `refuses each form of self-invocation and no other call`() {
+        var faults = ""
+        runner.withUserConfiguration(Payments::class.java).run { faults = it.startupFailure?.message.orEmpty() }
 
-        val callers = Regex("""Payments\.(\w+)\(\) calls the leader-only method""").findAll(output.all)
+        val callers = Regex("""is called by (\w+)\(\) of its own object""").findAll(faults)
         assertThat(callers.map { it.groupValues[1] }.toList()).containsExactlyInAnyOrder(
             "direct", "withDefault", "inRunBlocking", "inNestedCoroutine", "inLambda", "onDispatcher", "afterSuspension",
         )

@@ -13,12 +13,9 @@ import org.assertj.core.api.Assertions.assertThat
 import org.awaitility.Awaitility.await
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.Timeout
-import org.junit.jupiter.api.extension.ExtendWith
 import org.springframework.beans.factory.annotation.Autowired
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration
 import org.springframework.boot.test.context.SpringBootTest
-import org.springframework.boot.test.system.CapturedOutput
-import org.springframework.boot.test.system.OutputCaptureExtension
 import org.springframework.context.annotation.Bean
 import org.springframework.context.annotation.Configuration
 import org.springframework.context.annotation.Import
@@ -34,12 +31,11 @@ import reactor.core.publisher.Mono
 /** Which jobs start a run while the previous one continues. Their first runs last until the test ends. */
 @SpringBootTest(properties = ["omnipaxos.scheduling.record-runs=true", "spring.main.web-application-type=none"])
 @AutoConfigureTestLeadership
-@ExtendWith(OutputCaptureExtension::class)
 @Timeout(60)
 class OverlapTests @Autowired constructor(private val leadership: TestLeadership, private val jobs: Jobs) {
 
     @Test
-    fun `only the default on a thread for each run overlaps, and is reported once`(output: CapturedOutput) {
+    fun `only a job that allows it overlaps`() {
         val single = listOf("suspending", "rate", "mono", "flow", "prevented", "prevented rate", "async")
         leadership.elect()
 
@@ -51,7 +47,6 @@ class OverlapTests @Autowired constructor(private val leadership: TestLeadership
         }
 
         await().atMost(Duration.ofSeconds(30)).until { single.all { jobs.count(it) > 1 } }
-        assertThat(output.all).containsOnlyOnce("preventOverlap = true").contains(".overlapping overlap")
     }
 
     @Component
@@ -82,25 +77,25 @@ class OverlapTests @Autowired constructor(private val leadership: TestLeadership
         @Scheduled(cron = EACH_SECOND)
         fun flowing(): Flow<Unit> = flow { run("flow").awaitSingleOrNull() }
 
-        @LeaderOnly
-        @Scheduled(cron = EACH_SECOND, scheduler = "threadPerRun")
+        @LeaderOnly(preventOverlap = false)
+        @Scheduled(fixedRate = 1000, scheduler = "threadPerRun")
         fun overlapping() {
             run("overlapping").block()
         }
 
-        @LeaderOnly(preventOverlap = true)
+        @LeaderOnly
         @Scheduled(cron = EACH_SECOND, scheduler = "threadPerRun")
         fun prevented() {
             run("prevented").block()
         }
 
-        @LeaderOnly(preventOverlap = true)
+        @LeaderOnly
         @Scheduled(fixedRate = 200, scheduler = "threadPerRun")
         fun preventedRate() {
             run("prevented rate").block()
         }
 
-        @LeaderOnly(preventOverlap = true)
+        @LeaderOnly
         @Scheduled(cron = EACH_SECOND)
         @Async("threadPerRun")
         fun submitted() {

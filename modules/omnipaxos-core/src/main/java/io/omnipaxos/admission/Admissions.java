@@ -276,7 +276,7 @@ public final class Admissions {
 
     private synchronized List<Drain> drainsWithoutWork() {
         return drains.stream()
-                .filter(drain -> running.stream().noneMatch(drain::waitsFor))
+                .filter(drain -> drain.done().isDone() || running.stream().noneMatch(drain::waitsFor))
                 .toList();
     }
 
@@ -285,7 +285,9 @@ public final class Admissions {
 
         boolean waitsFor(Running work) {
             Ballot ballot = work.ballot;
-            return !work.isAbandoned() && (ballot.isNone() || !(ballot.isAbove(last) || first.isAbove(ballot)));
+            return !work.isAbandoned()
+                    && !work.waiting
+                    && (ballot.isNone() || !(ballot.isAbove(last) || first.isAbove(ballot)));
         }
     }
 
@@ -306,6 +308,7 @@ public final class Admissions {
         private volatile @Nullable Object job;
         private volatile boolean abandonsNested;
         private volatile boolean continuous;
+        private volatile boolean waiting;
         private volatile boolean dependsOnToken;
         private volatile long longAfterNanos = LONG_WORK.toNanos();
         private volatile long excludedNanos;
@@ -412,6 +415,12 @@ public final class Admissions {
         @Override
         public void cancelOn(Executor executor) {
             cancellations = executor;
+        }
+
+        @Override
+        public void setWaiting(boolean waits) {
+            waiting = waits;
+            completeDrained();
         }
 
         @Override

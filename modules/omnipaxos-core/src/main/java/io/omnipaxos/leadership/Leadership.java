@@ -16,8 +16,7 @@ public interface Leadership {
      * Returns whether this node may start leader-only work at this instant. Each call compares the lease with the
      * clock, so a lost event or a stalled thread cannot keep the result true.
      *
-     * <p>The Spring bean always answers for the cluster's leadership. In work under a name or a key, use {@link #holdsLease} with
-     * {@link #fencingToken()}.
+     * <p>In work that runs only under a name or a key, the Spring bean answers for that leadership, as {@link #fencingToken()} does.
      *
      * <p>If this method or {@link #holdsLease} returns false on an elected node, or {@link #admit} refuses work, the listeners
      * receive {@code revoked}, and {@code elected} when the lease is back, however briefly it has lapsed. {@link #leader} and

@@ -182,6 +182,11 @@ class GuaranteesTest {
                     "UnfinishedRunTests",
                     "FaultSuiteTests"),
             tested(
+                    "No run starts for 45 seconds",
+                    "In simulated time, and on real processes that are paused and cut off.",
+                    "UnfinishedRunTests",
+                    "FaultSuiteTests"),
+            tested(
                     "With `waitForUnfinished`",
                     "Under random outages and pauses, and on real processes that are paused, cut off and killed.",
                     "UnfinishedRunTests",

@@ -43,7 +43,7 @@ class Settlement {
         ready = true;
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(usedByWork = true)
     void coolDown() {
         ready = false;
     }

@@ -1,7 +1,9 @@
 package com.example.settlement;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.test.AutoConfigureTestLeadership;
 import io.omnipaxos.spring.test.TestLeadership;
 import org.junit.jupiter.api.Test;
@@ -20,7 +22,7 @@ class SettlementTests {
 
     @Test
     void aFollowerSettlesNothing() {
-        settlement.settle();
+        assertThatThrownBy(settlement::settle).isInstanceOf(NotLeaderException.class);
 
         assertThat(settlement.last()).isZero();
     }

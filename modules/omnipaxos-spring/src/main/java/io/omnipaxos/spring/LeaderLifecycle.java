@@ -17,7 +17,7 @@ import java.lang.annotation.Target;
  *
  * <p>On an {@code IntegrationFlow}, it keeps the flow's poller or inbound adapter from starting on a follower. Stopping a flow does not wait for
  * the message in progress, and stops all its steps and the flows that it includes. So use a source that redelivers, and put steps that other
- * senders need into a separate flow behind a named channel. A flow from a {@code Publisher} cannot be stopped, and causes a warning.
+ * senders need into a separate flow behind a named channel. Startup fails for a flow that begins with a channel or a {@code Publisher}.
  *
  * <p>The beans of one leadership start in the order of their phases, and stop in reverse. An outage that suspends the leadership stops
  * them, and the resumption starts them again. With a custom {@code lifecycleProcessor}, an explicit {@code start()} or
@@ -65,9 +65,9 @@ public @interface LeaderLifecycle {
     String name() default "";
 
     /**
-     * Whether leader-only work uses the bean. The jobs, calls and tasks of the leadership then wait for its {@code start()} as for an
-     * {@link OnLeaderElected} method, and a handover stops it after they have ended or the drain timeout has passed. After a lost lease, it
-     * stops without waiting for work. Such beans start before the other ones and stop after them, regardless of their phases.
+     * Whether leader-only work uses the bean, which is assumed if it is injected into another bean. The jobs, calls and tasks of the
+     * leadership then wait for its {@code start()} as for an {@link OnLeaderElected} method, and it stops after them, as with
+     * {@link OnLeaderRevoked#usedByWork()}. Such beans start before the other ones and stop after them, regardless of their phases.
      *
      * <p>With a custom {@code lifecycleProcessor}, also give the bean a phase below the default. Otherwise a shutdown
      * stops it immediately.
@@ -75,4 +75,12 @@ public @interface LeaderLifecycle {
      * @since 0.8.0
      */
     boolean usedByWork() default false;
+
+    /**
+     * Whether the bean is a source of work even though it is injected into another bean, so that it stops first. Listener containers and
+     * flows always are.
+     *
+     * @since 0.10.0
+     */
+    boolean stopsWork() default false;
 }

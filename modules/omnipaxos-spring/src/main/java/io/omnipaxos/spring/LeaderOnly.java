@@ -22,7 +22,7 @@ import java.lang.annotation.Target;
  * <p>{@code @Async} methods and tasks of Spring's executors inherit the token, see {@link io.omnipaxos.leadership.WorkContext}.
  *
  * <p>The annotation works through the bean's proxy. Startup fails if the proxy cannot intercept an annotated method.
- * Self-invocation bypasses the proxy and is not guarded.
+ * It also fails for the self-invocations that it finds, because those bypass the proxy.
  *
  * <h2>Covered methods</h2>
  *
@@ -30,7 +30,7 @@ import java.lang.annotation.Target;
  * clients. An annotation on a class covers inherited methods, but not:
  *
  * <ul>
- *   <li>private and protected methods. Startup warns if they have {@code @Scheduled} or a similar trigger;
+ *   <li>private and protected methods. Startup fails if they have {@code @Scheduled} or a similar trigger;
  *   <li>{@code @PostConstruct} and {@code @PreDestroy} methods, and those of {@code Object} and {@code GroovyObject};
  *   <li>methods of Spring's setup and status interfaces, such as {@code InitializingBean}, {@code Lifecycle},
  *       {@code SchedulingConfigurer} and {@code HealthIndicator};
@@ -75,14 +75,14 @@ import java.lang.annotation.Target;
  *
  * <ul>
  *   <li>Before the first election, work that every node triggers waits for a leader, at most for {@code omnipaxos.health.leaderless-after}.
- *   <li>A runner never runs in a rolling update, because each node starts as a follower. Use {@link RunOnce}.
+ *   <li>A runner, a startup listener or a one-time task never runs in a rolling update, because each node starts as a follower. Use
+ *       {@link RunOnce}, or state {@link Otherwise#SKIP}.
  *   <li>Tasks that you schedule in XML or with a {@code TaskScheduler} must state {@link Otherwise#SKIP}.
  *   <li>Application events are local, so on a follower {@code publishEvent} throws a leader-only listener's {@code NotLeaderException}. For
- *       a {@code @TransactionalEventListener}, Spring only logs it. Store such tasks in a table that the leader reads.
- *   <li>In a caller's transaction, the work commits after the method has returned, which a handover does not wait for. Annotate the method
- *       that begins the transaction, or its commit can be refused.
- *   <li>Self-invocation includes a method reference such as {@code this::settle}. Startup warns about the cases that it finds. Call through
- *       another bean, or use {@code Leadership.call}.
+ *       a {@code @TransactionalEventListener} or an {@code @Async} listener, Spring only logs it, so these must state {@link #otherwise}.
+ *   <li>A handover also waits for the transaction of the caller.
+ *   <li>Self-invocation includes a method reference such as {@code this::settle}. It is allowed in work of the same leadership, but a job
+ *       may be called in this way only by an elected callback.
  *   <li>A call of a method with another {@link #name} succeeds only while the node holds both.
  * </ul>
  *
@@ -183,8 +183,8 @@ public @interface LeaderOnly {
     String timeout() default "";
 
     /**
-     * For a {@code @Scheduled} method, whether the successor of a silent node waits for that node's unfinished run. A paused
-     * process cannot be told from a dead one, so this prevents an overlap after a pause, and delays the recovery after a crash.
+     * For a {@code @Scheduled} method, whether the successor of a silent node waits for that node's unfinished run until its timeout,
+     * instead of 45 seconds. Fencing then lets that run commit, even if other work of the next leader has begun.
      *
      * <p>No run starts until the unfinished run reports its result, its {@link #timeout} has passed, or an operator uses the action
      * {@code cancel-job}. Startup fails if the job has no timeout, or if its runs are not recorded.
@@ -192,15 +192,14 @@ public @interface LeaderOnly {
     boolean waitForUnfinished() default false;
 
     /**
-     * For a {@code @Scheduled} method, whether a run never starts while the previous one of its schedule continues. That is already
-     * so for blocking, reactive and suspending methods on a thread pool. Set it with virtual threads, with {@code @Async}, or if the
-     * method returns a future. A cron time that is due during a run is then skipped.
-     *
-     * <p>Startup fails if the method is not a job, or if {@code omnipaxos.scheduling.record-runs} is false.
+     * For a {@code @Scheduled} method, whether it never overlaps itself, even with virtual threads, with {@code @Async}, or if it returns a
+     * future. A cron time that is due during a run is skipped, and one of another schedule on the method waits.
+     * A direct call waits for up to ten seconds, and then throws
+     * {@link LockTakenException}. Set it to false to let calls overlap as they do in Spring.
      *
      * @since 0.7.0
      */
-    boolean preventOverlap() default false;
+    boolean preventOverlap() default true;
 
     /**
      * Whether fencing is strict. Also without this attribute, no JDBC or JPA transaction of the method commits once a later leader has
@@ -231,12 +230,11 @@ public @interface LeaderOnly {
     /** What happens to a call on a node that does not lead. */
     enum Otherwise {
         /**
-         * {@link #SKIP} for calls that every node triggers itself: {@code @Scheduled} methods, runners, Quartz jobs,
+         * {@link #SKIP} for calls that every node triggers itself: Quartz jobs, polled methods,
          * and listeners for Spring's lifecycle events and for leadership events. {@link #REJECT} for all other calls,
          * including listeners for the application's own events, because those are published on one node only.
          *
-         * <p>A direct call of a {@code @Scheduled} method is skipped with a warning, or rejected if the method returns
-         * a value. A call from its timer is always skipped, regardless of this attribute.
+         * <p>A direct call of a {@code @Scheduled} method is rejected. A call from its timer is always skipped, regardless of this attribute.
          */
         AUTO,
 

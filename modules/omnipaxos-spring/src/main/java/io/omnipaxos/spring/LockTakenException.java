@@ -1,6 +1,6 @@
 package io.omnipaxos.spring;
 
-/** An {@link Exclusive} method did not run, because another caller has its lock. */
+/** An {@link Exclusive} method did not run, because another caller has its lock, or the method of a job, because it is still running. */
 public class LockTakenException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

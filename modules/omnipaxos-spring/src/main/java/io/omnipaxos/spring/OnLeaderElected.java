@@ -9,18 +9,19 @@ import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Calls the method when this node becomes the leader. A bean that is created while the node leads is called as soon as
- * it exists. The bean's tasks, jobs and leader-only calls wait until the method has returned or thrown; jobs and calls only until
- * a callback is overdue, and a caller with an open transaction or on a pool thread only until the callbacks have run for one
- * second, unless the method declares {@link #usedByWork}. The method itself may make such calls. At startup, callbacks begin after the context's
+ * it exists. No task, job or leader-only call of the leadership starts until all such methods, and the listeners of the elected event,
+ * have returned. A call is refused once one of them is overdue. The method itself may make such calls, also on Spring's executors and
+ * on threads that it creates and waits for. At startup, callbacks begin after the context's
  * refresh and its listeners have finished.
  *
  * <p>The method may take a {@link io.omnipaxos.leadership.Leadership} and a {@link io.omnipaxos.leadership.Tenure}, in
  * any order. The callbacks of a leadership run one at a time on a dedicated thread, in ascending
- * {@link org.springframework.core.annotation.Order}. An exception is logged and has no other effect. Only singletons
+ * {@link org.springframework.core.annotation.Order}. If one throws, no work starts, and the node gives the leadership up
+ * after a delay that doubles from half a second to ten seconds. Only singletons
  * can have callbacks.
  *
  * <p>The method should return promptly. Use {@link WhileLeader} for work that lasts as long as the leadership, instead of a loop or a
- * thread of your own: a leadership that resumes after a pause calls this method again with the same token. A call that has run for
+ * thread of your own: a leadership that resumes after a pause calls this method again, once no work is running. A call that has run for
  * {@code omnipaxos.callback.revoke-timeout} is reported, and is interrupted when the leadership ends or is suspended. With
  * {@code omnipaxos.lease.interrupt-on-loss=false}, a suspension must last three seconds for that. If the call ignores the interrupt,
  * the {@link OnLeaderRevoked} methods of its bean are called on another thread, and again after it has returned.
@@ -47,11 +48,8 @@ public @interface OnLeaderElected {
     String name() default "";
 
     /**
-     * Whether the method loads or opens something that leader-only work uses. All jobs, calls and tasks of the leadership then wait for the
-     * elected methods of this bean, even in a transaction or on a pool thread. Jobs and calls wait only until a callback is overdue.
-     * Declare {@link OnLeaderRevoked#usedByWork()} on the method that closes it.
-     *
-     * <p>A waiting caller keeps its connection and its row locks, so the method must not need a row that such a caller has locked.
+     * Whether the method only loads or opens something that leader-only work uses, and starts no thread. If the same token resumes under
+     * running work, the call is then omitted, instead of following when that work has ended.
      *
      * @since 0.9.0
      */

@@ -11,6 +11,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * Calls the method when this node loses the leadership, once for each {@link OnLeaderElected} notification. During a
  * handover, the successor waits for the method to return, at most for {@code omnipaxos.callback.revoke-timeout}.
  *
+ * <p>If the leadership has {@link LeaderOnly} methods or {@link WhileLeader} tasks, state either {@link #usedByWork} or
+ * {@link #stopsWork}. Otherwise startup fails, unless the method only logs or prints.
+ *
  * <p>The method may take a {@link io.omnipaxos.leadership.Leadership} and the {@link io.omnipaxos.leadership.Tenure}
  * that ended, in any order. The other rules of {@link OnLeaderElected} apply.
  */
@@ -28,14 +31,18 @@ public @interface OnLeaderRevoked {
     String name() default "";
 
     /**
-     * Whether the method closes something that leader-only work uses. In a handover, it is then called after the running jobs, calls and
-     * tasks have ended or the drain timeout has passed, and after the other revoked callbacks. All work of the leadership also waits for the
-     * {@link OnLeaderElected} methods of this bean, even in a transaction or on a pool thread.
-     * After a lost lease, the method is called without waiting for work.
-     *
-     * <p>By default, the method is called while that work is still running, so that it can tell the work to stop.
+     * Whether the method closes or clears something that leader-only work uses. It is then called after the running jobs, calls and tasks
+     * have ended, or were interrupted at the drain timeout of a handover. If the same token resumes first, it is skipped, together with
+     * the {@link OnLeaderElected} methods of its bean.
      *
      * @since 0.8.0
      */
     boolean usedByWork() default false;
+
+    /**
+     * Whether the method stops work or a source of work, such as a consumer. It is then called at once, while work may still be running.
+     *
+     * @since 0.10.0
+     */
+    boolean stopsWork() default false;
 }

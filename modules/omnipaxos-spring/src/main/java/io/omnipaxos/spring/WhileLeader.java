@@ -19,7 +19,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }
  * }</pre>
  *
- * <p>The task starts after the {@link OnLeaderElected} methods of its own bean. It is leader-only work, so it has the fencing token.
+ * <p>The task starts after the {@link OnLeaderElected} methods of its leadership. It is leader-only work, so it has the fencing token.
  * Its thread is interrupted when the leadership ends or is suspended. In a handover, it first finishes its open transaction or
  * leader-only call. The successor waits for the method to return, up to the drain timeout. A process never starts the task again
  * before its previous call has returned.
@@ -41,8 +41,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>A unit is the open transaction, {@link LeaderOnly} call or {@code Leadership.run}. Take, process and acknowledge a message in one
  * {@link LeaderOnly} method, give its wait a timeout, and let the loop check its interrupt before it takes a message. A handover then
- * neither loses nor repeats a message, also with the parallel workers of a suspending or reactive task. Such a call has nearly the drain
- * timeout, unless it may contain the whole loop. A transaction outside a call has three seconds. The manual's page on the life cycle has these rules.
+ * neither loses nor repeats a message, also with the parallel workers of a suspending or reactive task. A unit has nearly the drain
+ * timeout. The manual's page on the life cycle has the rules.
  *
  * <p>Put the cleanup into a {@code finally} block, and call {@code Thread.interrupted()} there before it blocks. It can still write a
  * checkpoint to a replicated map. In a coroutine, wrap other steps that belong together in {@code withContext(NonCancellable)}.
@@ -56,7 +56,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>A task that still runs three seconds after the loss of the lease or the end of a handover is in {@code stuckTasks}, and has the
  * problem {@code TASK_STUCK}. It is interrupted again every second, and the log shows its stack. Its node is then the last choice for that
  * leadership, so restart it. A read from a socket ignores interrupts; give it a timeout, or close the socket in an {@link OnLeaderRevoked}
- * method.
+ * method with {@code stopsWork}.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.tenure.Eligibility;
 import java.time.Duration;
 import java.util.Set;
@@ -21,12 +22,14 @@ final class ApplicationCondition
 
     private final ApplicationContext context;
     private final LeaderTasks tasks;
+    private final Preparations preparations;
     private final long beganNanos = System.nanoTime();
     private volatile boolean ready;
 
     ApplicationCondition(ApplicationContext context, LeaderTasks tasks) {
         this.context = context;
         this.tasks = tasks;
+        this.preparations = Preparations.of(context);
         // Only Spring Boot has runners and publishes the readiness.
         this.ready = !context.containsLocalBean("springApplicationArguments");
     }
@@ -46,6 +49,6 @@ final class ApplicationCondition
 
     @Override
     public Set<String> stuckLeaderships() {
-        return tasks.stuckLeaderships();
+        return preparations.addFailing(tasks.stuckLeaderships());
     }
 }

@@ -9,6 +9,7 @@ import io.omnipaxos.spring.callback.CallbackPostProcessor;
 import io.omnipaxos.spring.callback.CallbackVerifier;
 import io.omnipaxos.spring.callback.EagerCallbackBeans;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
+import io.omnipaxos.spring.callback.ListenerCollector;
 import io.omnipaxos.spring.observation.Activities;
 import io.omnipaxos.spring.scope.TenureScope;
 import org.springframework.beans.factory.ObjectProvider;
@@ -106,6 +107,12 @@ class CallbackConfiguration {
     static CallbackPostProcessor omniPaxosCallbackPostProcessor(
             ObjectProvider<LeadershipCallbacks> omniPaxosLeadershipCallbacks) {
         return new CallbackPostProcessor(SingletonSupplier.of(omniPaxosLeadershipCallbacks::getObject));
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ListenerCollector omniPaxosListenerCollector() {
+        return new ListenerCollector();
     }
 
     @Bean

@@ -1,15 +1,17 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.node.KeepAlive;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.node.NeverLeader;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 
-/** Keeps the JVM running once there is a leader task, unless the library is disabled. */
+/** Keeps the JVM running once there is a leader task, or a callback that may begin work, unless the library is disabled. */
 final class TaskKeepAlive implements SmartInitializingSingleton, DisposableBean {
 
     private final ApplicationContext context;
@@ -26,6 +28,8 @@ final class TaskKeepAlive implements SmartInitializingSingleton, DisposableBean 
         Consumer<String> action = disabled ? keepAlive::warnOfExit : keepAlive::start;
         context.getBean(LeaderTasks.class)
                 .observe(task -> action.accept("leader task " + task.status().id()));
+        CompletableFuture<Void> unused =
+                Preparations.of(context).firstCallback().thenAccept(action);
     }
 
     @Override

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.annotation.AliasFor;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -84,11 +83,12 @@ class DeclaredTimeoutsTests {
     }
 
     @Test
-    void warnsOfATimeoutWithoutRunRecords(CapturedOutput output) {
+    void refusesATimeoutWithoutRunRecords() {
         application
                 .withBean(Plain.class)
                 .withPropertyValues("omnipaxos.scheduling.timeout=1m", "omnipaxos.scheduling.record-runs=false")
-                .run(context -> assertThat(output.getAll()).contains("Plain.run() has no effect"));
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasMessageContaining("Plain.run() has a timeout, which needs run records"));
     }
 
     private static Duration of(DeclaredTimeouts timeouts, Class<?> type, String method) throws Exception {

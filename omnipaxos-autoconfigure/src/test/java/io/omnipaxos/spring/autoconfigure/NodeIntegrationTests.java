@@ -178,7 +178,7 @@ class NodeIntegrationTests {
             elected.add(tenure);
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         void revoked(Tenure tenure) {
             revoked.add(tenure);
         }

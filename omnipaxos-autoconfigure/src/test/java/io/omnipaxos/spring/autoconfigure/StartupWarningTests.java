@@ -137,13 +137,12 @@ class StartupWarningTests {
     }
 
     @Test
-    void warnsAboutCallbacksInAChildContextWithoutTheAutoConfiguration(CapturedOutput output) {
+    void refusesCallbacksInAChildContextWithoutTheAutoConfiguration() {
         contextRunner.run(parent -> new ApplicationContextRunner()
                 .withParent(parent)
                 .withBean("poller", Poller.class)
-                .run(child -> assertThat(child).hasNotFailed()));
-
-        assertThat(output).contains("callbacks of bean 'poller' are never called", "@ImportAutoConfiguration");
+                .run(child -> assertThat(child.getStartupFailure())
+                        .hasMessageContaining("callbacks of bean 'poller' would never be called")));
     }
 
     private static Map<String, Object> healthDetails(ApplicationContext context) {

@@ -195,7 +195,7 @@ class LifespanClusterTests {
         }
 
         @Override
-        @LeaderOnly
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
         public void run(ApplicationArguments arguments) {
             runs.incrementAndGet();
         }

@@ -205,7 +205,7 @@ class ThreeContextsTests {
             told.add("event " + event.tenure().fencingToken());
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         public void revoked(Tenure tenure) {
             told.add("revoked " + tenure.fencingToken());
         }

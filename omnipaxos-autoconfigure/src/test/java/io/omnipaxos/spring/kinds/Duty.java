@@ -29,7 +29,7 @@ class Duty {
         told.add("elected " + tenure.fencingToken());
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(stopsWork = true)
     void revoked(Tenure tenure) {
         told.add("revoked " + tenure.fencingToken());
     }

@@ -45,21 +45,19 @@ class KindsOfApplicationsTests {
         Applications.assertEnds(context);
     }
 
-    /** Without a web server nothing of the library keeps the process alive: a task that is done may end. */
+    /** Its callback may start the only work of the process. */
     @Test
-    void anApplicationWithoutAWebServerEndsUnlessItIsToldToLive() {
+    void anApplicationWithoutAWebServerStaysForItsElectedCallback() {
         Set<Thread> before = aliveThreads();
+
         try (ConfigurableApplicationContext context = Applications.run(WebApplicationType.NONE)) {
             Applications.assertLeads(context);
-
-            assertThat(aliveThreads()).isSubsetOf(before);
+            assertThat(aliveThreads())
+                    .filteredOn(thread -> !before.contains(thread))
+                    .extracting(Thread::getName)
+                    .containsExactly("omnipaxos-keep-alive");
         }
-        try (ConfigurableApplicationContext context =
-                Applications.run(WebApplicationType.NONE, "spring.main.keep-alive=true")) {
-            assertThat(context.isRunning()).isTrue();
-
-            assertThat(aliveThreads()).extracting(Thread::getName).contains("keep-alive");
-        }
+        await().untilAsserted(() -> assertThat(aliveThreads()).isSubsetOf(before));
     }
 
     @Test

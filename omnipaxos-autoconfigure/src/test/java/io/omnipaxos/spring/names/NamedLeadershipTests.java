@@ -99,20 +99,21 @@ class NamedLeadershipTests {
     }
 
     @Test
-    void namedWorkThatAsksForTheClustersLeaderIsWarnedOnce(CapturedOutput output) {
+    void isLeaderAnswersForTheNameOfTheWork() {
         billing.run(context -> {
             Leadership leadership = context.getBean(Leadership.class);
-            Billing bean = context.getBean(Billing.class);
-            held(context, "reports");
+            Leadership reports = held(context, "reports");
             await().until(leadership::isLeader);
-            bean.unnamed(leadership::isLeader);
-            bean.report(() -> bean.unnamed(leadership::isLeader));
-            assertThat(output).doesNotContain("isLeader() of the Leadership bean");
 
-            bean.report(leadership::isLeader);
-            bean.report(leadership::isLeader);
+            context.getBean(Billing.class).report(() -> {
+                assertThat(leadership.isLeader()).isTrue();
+                context.getBean(Leaderships.class).withdraw("reports");
+                await().until(() -> !reports.isLeader());
+                assertThat(leadership.isLeader()).isFalse();
+                return true;
+            });
 
-            assertThat(output).containsOnlyOnce("isLeader() of the Leadership bean");
+            assertThat(leadership.isLeader()).isTrue();
         });
     }
 
@@ -531,7 +532,7 @@ class NamedLeadershipTests {
             calls.add("elected invoices " + leadership.holdsLease(tenure.fencingToken()));
         }
 
-        @OnLeaderRevoked(name = "invoices")
+        @OnLeaderRevoked(name = "invoices", stopsWork = true)
         void revoked() {
             calls.add("revoked invoices");
         }

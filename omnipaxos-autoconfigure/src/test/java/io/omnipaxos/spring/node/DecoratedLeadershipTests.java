@@ -155,7 +155,7 @@ class DecoratedLeadershipTests {
             new CountDownLatch(1).await();
         }
 
-        @LeaderOnly
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
         @Override
         public void run(String... arguments) {
             runs.incrementAndGet();

@@ -131,7 +131,7 @@ class SelfShutdownTests {
             }
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         void revoked() {
             if (!exitsInTask) {
                 System.exit(EXIT_CODE);

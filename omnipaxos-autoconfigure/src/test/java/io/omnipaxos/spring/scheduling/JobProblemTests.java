@@ -220,7 +220,7 @@ class JobProblemTests {
                     null);
 
             registrar.declare(
-                    new JobRegistrar.Declaration(options, method, null, false, false),
+                    new JobRegistrar.Declaration(options, method, null, false, false, true),
                     () -> registrar.scheduleCronTask(wrapping));
 
             assertThat(output)
@@ -321,7 +321,7 @@ class JobProblemTests {
 
     static class Once {
 
-        @LeaderOnly
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
         @Scheduled(initialDelayString = "PT1H")
         void warmUp() {}
     }

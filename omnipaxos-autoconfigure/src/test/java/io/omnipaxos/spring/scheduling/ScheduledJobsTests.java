@@ -138,7 +138,7 @@ class ScheduledJobsTests {
     }
 
     @Test
-    void aSchedulerWithAThreadPerRunStillOverlapsRuns() {
+    void aSchedulerWithAThreadPerRunOverlapsRunsOnRequest() {
         start(Overlapping.class, "--scheduler=perRun");
 
         eventually().until(() -> work().runs().size() >= 2);
@@ -618,7 +618,7 @@ class ScheduledJobsTests {
 
     static class Overlapping extends Work {
 
-        @LeaderOnly
+        @LeaderOnly(preventOverlap = false)
         @Scheduled(cron = EVERY_SECOND, scheduler = "${scheduler}")
         void run() {
             note();

@@ -9,20 +9,17 @@ import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Scheduled methods that are meant to run once after each deployment. */
-@ExtendWith(OutputCaptureExtension.class)
 class StartupJobTests {
 
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
@@ -33,23 +30,17 @@ class StartupJobTests {
             .withBean(DataSource.class, () -> new DriverManagerDataSource(url))
             .withUserConfiguration(Scheduling.class);
 
-    @Test
-    void eachLeaderOnlyFormGetsOneWarning(CapturedOutput output) {
-        replica.withBean("recovery", Recovery.class)
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(warnings(output))
-                .satisfiesExactlyInAnyOrder(
-                        line -> assertThat(line).contains("recovery.oneTime"),
-                        line -> assertThat(line).contains("recovery.endlessDelay"),
-                        line -> assertThat(line).contains("recovery.configuredRate"));
+    @ParameterizedTest
+    @ValueSource(classes = {OneTime.class, EndlessDelay.class, ConfiguredRate.class})
+    void eachLeaderOnlyFormIsRefused(Class<?> form) {
+        replica.withBean("recovery", form)
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining("recovery.run runs only at startup"));
     }
 
     @Test
-    void otherSchedulesGetNone(CapturedOutput output) {
+    void otherSchedulesAreAccepted() {
         replica.withBean(Others.class).run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(warnings(output)).isEmpty();
     }
 
     @Test
@@ -65,32 +56,38 @@ class StartupJobTests {
         });
     }
 
-    private static Stream<String> warnings(CapturedOutput output) {
-        return output.getAll().lines().filter(line -> line.contains("WARN") && line.contains("@RunOnce"));
-    }
-
     @EnableScheduling
     static class Scheduling {}
 
-    static class Recovery {
+    static class OneTime {
 
         @LeaderOnly
         @Scheduled(initialDelay = 2000)
-        void oneTime() {}
+        void run() {}
+    }
+
+    static class EndlessDelay {
 
         @LeaderOnly
         @Scheduled(initialDelay = 2000, fixedDelay = Long.MAX_VALUE)
-        void endlessDelay() {}
+        void run() {}
+    }
+
+    static class ConfiguredRate {
 
         @LeaderOnly
         @Scheduled(fixedRateString = "${recovery.rate:P9999D}")
-        void configuredRate() {}
+        void run() {}
     }
 
     static class Others {
 
         @Scheduled(initialDelay = 2000)
         void onEachNode() {}
+
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
+        @Scheduled(initialDelay = 2000)
+        void dispensable() {}
 
         @LeaderOnly
         @Scheduled(fixedDelayString = "P365D")

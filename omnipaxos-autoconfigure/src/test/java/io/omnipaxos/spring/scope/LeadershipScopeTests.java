@@ -428,7 +428,7 @@ class LeadershipScopeTests {
             log.add("elected " + counter.count());
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         void revoked() {
             log.add("revoked " + counter.count());
         }

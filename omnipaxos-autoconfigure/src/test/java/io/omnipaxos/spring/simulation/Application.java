@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
@@ -58,7 +59,8 @@ final class Application implements SimulatedApplication {
     private Duration shutdownBegan = FOREVER;
     private @Nullable OmniPaxosNode node;
     private @Nullable Reign reign;
-    private @Nullable Long owedElected;
+    private final boolean stopsWork;
+    private boolean electionFailed;
     private @Nullable LateBean beingMade;
     private @Nullable Duration unheldSince;
     private boolean closing;
@@ -76,7 +78,13 @@ final class Application implements SimulatedApplication {
     Application(SimulatedProcess process, SpringCluster cluster) {
         this.process = process;
         this.cluster = cluster;
+        this.stopsWork = cluster.oneIn(2);
         this.context = Contexts.of(this);
+    }
+
+    /** Half of the applications have no callback that stops work, so that a resumption can skip all of them. */
+    boolean isUsedByWork(String bean) {
+        return !stopsWork || bean.equals("slow") || bean.equals("last");
     }
 
     // what the engine asks for
@@ -225,7 +233,10 @@ final class Application implements SimulatedApplication {
         if (lease == null) {
             reign = null;
         } else {
-            Reign present = reigns.computeIfAbsent(lease.fencingToken(), token -> new Reign(lease));
+            Reign present = reigns.computeIfAbsent(lease.fencingToken(), token -> new Reign(lease, now()));
+            if (present.hasLapsed() && !held && works.stream().anyMatch(Work::isRunning)) {
+                cluster.counts().resumedUnderWork++;
+            }
             present.renewed(lease);
             reign = present;
         }
@@ -274,8 +285,9 @@ final class Application implements SimulatedApplication {
     private Duration longestHandover() {
         Duration drain = node().settings().drainTimeout();
         Duration revoke = node().settings().revokeTimeout();
-        Duration longer = drain.compareTo(revoke) > 0 ? drain : revoke;
-        return longer.plus(longer.dividedBy(50)).plus(SpringCluster.SLACK);
+        // The callbacks have their timeout both before and after their wait for the work.
+        Duration all = drain.plus(revoke.multipliedBy(2));
+        return all.plus(all.dividedBy(50)).plus(SpringCluster.SLACK);
     }
 
     private static boolean isOver(Duration took, Duration timeout) {
@@ -328,14 +340,70 @@ final class Application implements SimulatedApplication {
         expect(!killed, () -> "tells " + bean + " something after the end of the process");
         if (bean.equals("first")) {
             begins(kind, fact);
+            lateBeans.values().stream()
+                    .filter(late -> late.ready)
+                    .forEach(late -> late.expected.add(new Told(bean, kind, fact, now())));
+        }
+        if (EARLY.contains(bean) && (kind == Kind.ELECTED || (kind == Kind.REVOKED && isUsedByWork(bean)))) {
+            works.stream()
+                    .filter(Work::isRunning)
+                    .forEach(work ->
+                            expect(mayBeCutShort(work), () -> "bean " + bean + " is told " + kind + " under " + work));
         }
         if (bean.equals("slow") && cluster.oneIn(3)) {
             process.spend(cluster.logarithmic(1, 800));
         }
         told.add(new Told(bean, kind, fact, now()));
-        if (bean.equals("throwing") && cluster.oneIn(2)) {
+        if (bean.equals("throwing") && fails(kind)) {
             throw new AssertionError("on purpose");
         }
+    }
+
+    private boolean fails(Kind kind) {
+        boolean fails = cluster.oneIn(kind == Kind.ELECTED ? 10 : 3);
+        electionFailed |= fails && kind == Kind.ELECTED;
+        return fails;
+    }
+
+    /** Whether a handover or a later token has waited the drain timeout for the work, or the node has stopped. */
+    boolean mayBeCutShort(Work work) {
+        long token = work.reign().token();
+        return node().status().state() == State.STOPPED
+                || reigns.values().stream()
+                        .filter(some -> some.token() >= token)
+                        .flatMap(some -> Stream.of(some.endingSince(), some.token() > token ? some.begun() : null))
+                        .anyMatch(since -> since != null
+                                && isOver(now().minus(since), node().settings().drainTimeout()));
+    }
+
+    private boolean isPrepared(long token) {
+        return !electionFailed
+                && Stream.concat(EARLY.stream(), Stream.of(EVENTS))
+                        .map(this::lastOfLeadership)
+                        .allMatch(last -> last != null && last.kind() == Kind.ELECTED && last.token() == token);
+    }
+
+    void expectPrepared(long token) {
+        expect(
+                isPrepared(token),
+                () -> "work begins with token " + token + " before its elected callbacks have returned");
+    }
+
+    boolean hasLateBeanPending() {
+        return lateBeans.values().stream().anyMatch(late -> !late.ready);
+    }
+
+    /** A leader refuses a call only for its callbacks. After a lapse, the revocation may still be on its way to them. */
+    private void expectHeldBack(boolean leads, NotLeaderException refused) {
+        Reign present = reign;
+        cluster.counts().heldBack += leads ? 1 : 0;
+        expect(
+                !leads
+                        || present == null
+                        || !isPrepared(present.token())
+                        || present.hasLapsed()
+                        || hasLateBeanPending(),
+                () -> "the leader was refused: " + refused.getMessage());
     }
 
     private void begins(Kind kind, Object fact) {
@@ -344,10 +412,7 @@ final class Application implements SimulatedApplication {
         }
         long token = ((Tenure) fact).fencingToken();
         if (kind == Kind.ELECTED) {
-            Long owed = owedElected;
-            // Callbacks may be behind: what came before is told first.
-            expect(owed == null || token <= owed, () -> "is told " + token + ", but work was admitted with " + owed);
-            owedElected = owed != null && token == owed ? null : owed;
+            electionFailed = false;
             boolean prompt =
                     cluster.now().equals(now()) && reign != null && holdsLeaseOf(reign) && reign.token() == token;
             cluster.elected(this, token, prompt);
@@ -369,7 +434,8 @@ final class Application implements SimulatedApplication {
 
     /** The end of a leadership is told even if nobody hands over: soon, unless callbacks of before take their time. */
     void expectToldOfTheEnd() {
-        Told last = lastOfLeadership("first");
+        // The other callbacks wait for the work.
+        Told last = stopsWork ? lastOfLeadership("first") : null;
         Reign past = last == null || last.kind() == Kind.REVOKED ? null : reigns.get(last.token());
         if (past == null || holdsLeaseOf(past)) {
             unheldSince = null;
@@ -392,16 +458,13 @@ final class Application implements SimulatedApplication {
     /** An application event comes after the callbacks of the same change. */
     void published(Kind kind, Object fact) {
         for (String bean : EARLY) {
-            Told last = lastOf(bean);
+            Told last = kind == Kind.CHANGED ? lastOf(bean) : lastOfLeadership(bean);
             expect(
                     last != null && last.isOf(kind, fact),
                     () -> "event " + kind + " " + fact + " comes before bean " + bean + " was told");
         }
         told.add(new Told(EVENTS, kind, fact, now()));
-        lateBeans.values().stream()
-                .filter(late -> late.ready)
-                .forEach(late -> late.expected.add(told.get(told.size() - 1)));
-        if (cluster.oneIn(4)) {
+        if (fails(kind)) {
             throw new IllegalStateException("on purpose");
         }
     }
@@ -432,7 +495,7 @@ final class Application implements SimulatedApplication {
     /** Makes a bean whose callbacks are to be told the present state. */
     void makeLateBean() {
         String name = "late" + (lateBeans.size() + 1);
-        if (closing || lateBeans.size() == Contexts.LATE_BEANS) {
+        if (closing || !stopsWork || lateBeans.size() == Contexts.LATE_BEANS) {
             return;
         }
         LateBean late = new LateBean();
@@ -456,7 +519,7 @@ final class Application implements SimulatedApplication {
         process.after(cluster.logarithmic(1, 100), () -> {
             if (!late.ready) {
                 late.ready = true;
-                Told present = lastOfLeadership(EVENTS);
+                Told present = lastOfLeadership("first");
                 if (present != null && present.kind() == Kind.ELECTED) {
                     late.expected.add(present);
                 }
@@ -480,11 +543,8 @@ final class Application implements SimulatedApplication {
         expect(cluster.leaders().equals(List.of(pid())), () -> "work is admitted while " + cluster.leaders() + " lead");
         expectAdmitting(token);
         works.add(work);
-        Told last = lastOfLeadership("first");
-        if (last == null || last.kind() == Kind.REVOKED || last.token() != token) {
-            owedElected = token;
-        }
-        return present == null ? new Reign(new Lease(Ballot.NONE, token, process.now(), 0)) : present;
+        expectPrepared(token);
+        return present == null ? new Reign(new Lease(Ballot.NONE, token, process.now(), 0), now()) : present;
     }
 
     private void expectAdmitting(long token) {
@@ -506,10 +566,19 @@ final class Application implements SimulatedApplication {
         long skipped = calls.count(Outcome.SKIPPED);
         long rejected = calls.count(Outcome.REJECTED);
         boolean[] skippableRan = new boolean[1];
-        worker.skip(() -> skippableRan[0] = true);
+        try {
+            Worker.withoutWaiting(() -> {
+                worker.skip(this, () -> skippableRan[0] = true);
+                return true;
+            });
+        } catch (NotLeaderException refused) {
+            expect(leads, () -> "a follower rejects a method that is to be skipped");
+            expectHeldBack(leads, refused);
+            return;
+        }
         expect(skippableRan[0] == leads, () -> "a method to be skipped ran: " + skippableRan[0] + ", leader: " + leads);
         try {
-            long token = worker.reject();
+            long token = worker.reject(this);
             expect(leads, () -> "a follower ran a leader-only method");
             Reign present = reign;
             expect(
@@ -537,13 +606,15 @@ final class Application implements SimulatedApplication {
         boolean leads = leadership().isLeader();
         Work work = new Work(this, heedsTheEnd);
         try {
-            CompletableFuture<Void> unused = context.getBean(Worker.class).begin(work);
+            CompletableFuture<Void> unused =
+                    Worker.withoutWaiting(() -> context.getBean(Worker.class).begin(work));
             cluster.counts().works++;
             cluster.began(work);
             boolean well = !cluster.oneIn(4);
             process.after(time, () -> work.end(well));
         } catch (NotLeaderException refused) {
-            expect(!leads && !work.hasBegun(), () -> "the leader was refused: " + refused.getMessage());
+            expect(!work.hasBegun(), () -> "work that was let in was refused: " + refused.getMessage());
+            expectHeldBack(leads, refused);
         }
     }
 
@@ -559,8 +630,12 @@ final class Application implements SimulatedApplication {
         };
         inMethod = work;
         try {
+            // The call clears this once it has begun. It cannot wait for the callbacks, because virtual time stands
+            // still.
+            Thread.currentThread().interrupt();
             context.getBean(Worker.class).block(work, waiting);
         } catch (NotLeaderException refused) {
+            Thread.interrupted();
             expect(!work.hasBegun(), () -> "work that was let in was refused: " + refused.getMessage());
         } finally {
             work.end(true);
@@ -577,7 +652,7 @@ final class Application implements SimulatedApplication {
             // At the end of a later leadership as well, but not of an earlier one.
             boolean ending = reigns.values().stream()
                     .anyMatch(some -> some.token() >= work.reign().token() && some.endingSince() != null);
-            expect(ending, () -> work + " is interrupted without a handover");
+            expect(ending || mayBeCutShort(work), () -> work + " is interrupted without a handover");
         }
         return interrupted && work.heedsTheEnd();
     }
@@ -588,13 +663,22 @@ final class Application implements SimulatedApplication {
         List<Told> all = of(EVENTS);
         checkAlternation(all);
         for (String bean : EARLY) {
-            expect(isSame(of(bean), all), () -> "bean " + bean + " was told " + of(bean) + ", but happened has " + all);
+            List<Told> own = new ArrayList<>(of(bean));
+            if (killed && !isUsedByWork(bean) && own.size() > all.size()) {
+                // The process ended while the other callbacks waited for the work.
+                own.stream()
+                        .filter(call -> call.kind() == Kind.REVOKED)
+                        .reduce((former, later) -> later)
+                        .ifPresent(own::remove);
+            }
+            expect(
+                    sorted(own).equals(sorted(all)),
+                    () -> "bean " + bean + " was told " + of(bean) + ", but happened has " + all);
         }
         if (!killed) {
             Told last = lastOfLeadership(EVENTS);
             expect(last == null || last.kind() == Kind.REVOKED, () -> "was never told the end of " + last);
-            Long owed = owedElected;
-            expect(owed == null, () -> "was never told of leadership " + owed + ", though work was admitted");
+
             expect(hasEnded(), () -> "does not end");
         }
         lateBeans.forEach((bean, late) -> {
@@ -619,14 +703,6 @@ final class Application implements SimulatedApplication {
 
     private List<Told> of(String bean) {
         return told.stream().filter(call -> call.bean().equals(bean)).toList();
-    }
-
-    private static boolean isSame(List<Told> some, List<Told> others) {
-        boolean same = some.size() == others.size();
-        for (int i = 0; same && i < some.size(); i++) {
-            same = some.get(i).isOf(others.get(i).kind(), others.get(i).fact());
-        }
-        return same;
     }
 
     private void checkAlternation(List<Told> calls) {

@@ -44,7 +44,11 @@ final class Contexts {
         context.registerBean(Worker.Helper.class);
         context.registerBean(Events.class, () -> new Events(application));
         for (String name : Application.EARLY) {
-            context.registerBean(name, Listening.class, () -> new Listening(name, application));
+            if (application.isUsedByWork(name)) {
+                context.registerBean(name, Closing.class, () -> new Closing(name, application));
+            } else {
+                context.registerBean(name, Listening.class, () -> new Listening(name, application));
+            }
         }
         for (int i = 1; i <= LATE_BEANS; i++) {
             String name = "late" + i;

@@ -20,8 +20,10 @@ class Events {
     }
 
     @EventListener
-    void on(LeaderRevokedEvent event) {
-        application.published(Told.Kind.REVOKED, event.tenure());
+    void onAny(Object event) {
+        if (event instanceof LeaderRevokedEvent revoked) {
+            application.published(Told.Kind.REVOKED, revoked.tenure());
+        }
     }
 
     @EventListener

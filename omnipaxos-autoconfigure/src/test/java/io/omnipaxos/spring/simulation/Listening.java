@@ -23,7 +23,7 @@ class Listening {
         application.told(name, Told.Kind.ELECTED, tenure, leadership);
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(stopsWork = true)
     void revoked(Leadership leadership, Tenure tenure) {
         application.told(name, Told.Kind.REVOKED, tenure, leadership);
     }

@@ -8,19 +8,25 @@ import org.jspecify.annotations.Nullable;
 final class Reign {
 
     private final long token;
+    private final Duration begun;
     private Lease lease;
     private @Nullable Duration endingSince;
     private boolean lapsed;
     private boolean drainTimedOut;
     private boolean revokeTimedOut;
 
-    Reign(Lease lease) {
+    Reign(Lease lease, Duration begun) {
+        this.begun = begun;
         this.token = lease.fencingToken();
         this.lease = lease;
     }
 
     long token() {
         return token;
+    }
+
+    Duration begun() {
+        return begun;
     }
 
     Lease lease() {

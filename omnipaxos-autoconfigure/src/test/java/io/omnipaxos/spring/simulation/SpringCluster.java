@@ -54,6 +54,8 @@ final class SpringCluster {
         long interruptions;
         long overlaps;
         long processes;
+        long heldBack;
+        long resumedUnderWork;
 
         void add(Counts other) {
             probes += other.probes;
@@ -62,12 +64,15 @@ final class SpringCluster {
             interruptions += other.interruptions;
             overlaps += other.overlaps;
             processes += other.processes;
+            heldBack += other.heldBack;
+            resumedUnderWork += other.resumedUnderWork;
         }
 
         @Override
         public String toString() {
             return processes + " processes, " + elections + " told elections, " + works + " works, " + interruptions
-                    + " interruptions, " + overlaps + " allowed overlaps, " + probes + " probes";
+                    + " interruptions, " + overlaps + " allowed overlaps, " + probes + " probes, " + heldBack
+                    + " calls held back, " + resumedUnderWork + " resumptions under work";
         }
     }
 

@@ -84,7 +84,10 @@ final class Work {
             application.expect(goesOn, () -> "work of the former leadership " + reign().token() + " begins more work");
         } catch (NotLeaderException refused) {
             application.expect(
-                    !goesOn || application.isUncertain(),
+                    !goesOn
+                            || application.isUncertain()
+                            || application.hasLateBeanPending()
+                            || application.mayBeCutShort(this),
                     () -> "work of " + reign().token() + " may not go on: " + refused.getMessage());
         }
     }

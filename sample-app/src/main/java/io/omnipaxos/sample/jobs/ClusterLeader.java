@@ -23,7 +23,7 @@ class ClusterLeader {
         runs.note("elected", tenure);
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(usedByWork = true)
     void revoked(Tenure tenure) {
         runs.note("revoked", tenure);
     }

@@ -14,8 +14,11 @@ import java.util.stream.Stream;
 /** Checks that the workloads do their work. */
 public final class Progress {
 
-    /** The time for recovery. It is far above the usual few seconds, so that a busy machine causes no failure. */
-    public static final Duration BOUND = Duration.ofSeconds(60);
+    /**
+     * The time for recovery. A job waits 45 seconds for the run of a silent node. The rest is far above the usual few seconds, so that a busy
+     * machine causes no failure.
+     */
+    public static final Duration BOUND = Duration.ofSeconds(45 + 60);
 
     private static final Duration LONGEST_MEAN_INTERVAL = Duration.ofSeconds(10);
     private static final int MINIMUM_EVENTS = 3;

@@ -166,10 +166,14 @@ class LifeCycleNode {
 
         void task() {
             transactions.executeWithoutResult(status -> {});
-            while (!Thread.currentThread().isInterrupted()) {
-                transactions.executeWithoutResult(status -> work("task"));
+            try {
+                while (!Thread.currentThread().isInterrupted()) {
+                    transactions.executeWithoutResult(status -> work("task"));
+                }
+            } finally {
+                // After a pause, the unit's commit is refused.
+                report("task ended");
             }
-            report("task ended");
         }
 
         void job() {
@@ -192,7 +196,7 @@ class LifeCycleNode {
         }
 
         @Override
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         void revoked() {
             super.revoked();
         }
@@ -228,7 +232,7 @@ class LifeCycleNode {
         }
 
         @Override
-        @OnLeaderRevoked(name = NAME)
+        @OnLeaderRevoked(name = NAME, stopsWork = true)
         void revoked() {
             super.revoked();
         }
@@ -482,7 +486,7 @@ class LifeCycleNode {
             armed = true;
         }
 
-        @OnLeaderRevoked(name = NAME)
+        @OnLeaderRevoked(name = NAME, stopsWork = true)
         void exit() {
             if (armed) {
                 System.exit(1);

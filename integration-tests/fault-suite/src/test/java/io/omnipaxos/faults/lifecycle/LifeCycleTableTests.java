@@ -43,8 +43,7 @@ class LifeCycleTableTests {
             entry("revoked is called, and the successor waits for it", "callback revoked, +callback began"),
             entry("revoked is called after the pause", "+callback began, callback revoked"),
             entry("revoked is not called", "+callback began, !callback revoked"),
-            entry("starts after the elected callbacks of its bean", "callback finished, % began"),
-            entry("waits for the elected callbacks of its bean", "callback finished, % began"),
+            entry("waits for the elected callbacks", "callback finished, % began"),
             entry("starts after the elected callbacks", "callback finished, % began"),
             entry(
                     "finishes its unit of work, and is then interrupted",

@@ -3,6 +3,7 @@ package io.omnipaxos.faults.lifecycle;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnipaxos.faults.check.Progress;
 import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.fixtures.ChildProcess;
 import io.omnipaxos.fixtures.FreePorts;
@@ -14,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -169,9 +169,7 @@ final class Nodes implements AutoCloseable {
     }
 
     ConditionFactory patiently(String condition) {
-        return await(condition + "; see " + directory)
-                .atMost(Duration.ofMinutes(1))
-                .pollInSameThread();
+        return await(condition + "; see " + directory).atMost(Progress.BOUND).pollInSameThread();
     }
 
     static long now() {

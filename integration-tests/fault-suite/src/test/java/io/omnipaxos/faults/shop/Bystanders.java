@@ -78,7 +78,7 @@ public class Bystanders {
         Activity.NAME.begin(recorder);
     }
 
-    @OnLeaderRevoked(name = REGION)
+    @OnLeaderRevoked(name = REGION, stopsWork = true)
     public void revoked() {
         Activity.NAME.end(recorder);
     }

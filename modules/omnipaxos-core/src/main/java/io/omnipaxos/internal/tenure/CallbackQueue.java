@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,30 +36,26 @@ public final class CallbackQueue {
     /** Independent of the election timeout: a tenure resumes with the first renewal after a pause. */
     private static final int RESUMPTION_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
 
-    private static final long SLOW_NANOS = Duration.ofSeconds(1).toNanos();
-
     private static final ThreadLocal<@Nullable Call> CURRENT = new ThreadLocal<>();
 
     private final Executor executor;
     private final Executor nextTick;
     private final Duration limit;
     private final LeadershipLog log;
+    private final @Nullable TermEnds ends;
 
     // guarded by this
     private final List<Call> waiting = new ArrayList<>();
     private final List<Call> abandoned = new ArrayList<>();
-    private Term term = new Term();
+    private Term term;
     private long lastSequence;
     private long begunSequence;
-    private Term begunTerm = term;
+    private Term begunTerm;
     private @Nullable Call running;
     private @Nullable String lastInterrupted;
     private boolean ticking;
     private boolean resumed;
     private long ticksSinceTerm;
-
-    /** The time of the callbacks that have returned since the queue was last empty. */
-    private long busyNanos;
 
     /** The work that the queue has last waited for. The wait continues unless this is complete. */
     private volatile CompletableFuture<?> awaitedWork = CompletableFuture.completedFuture(null);
@@ -78,7 +75,6 @@ public final class CallbackQueue {
         private final List<CallbackStep> followers = new ArrayList<>();
         private boolean postponed;
         private @Nullable StoppableCall execution;
-        private long beganNanos;
 
         Call(CallbackStep step, long sequence, Term term) {
             this.step = step;
@@ -100,7 +96,10 @@ public final class CallbackQueue {
         }
     }
 
-    CallbackQueue(Executor executor, Executor nextTick, Duration limit, LeadershipLog log) {
+    CallbackQueue(Executor executor, Executor nextTick, Duration limit, LeadershipLog log, @Nullable TermEnds ends) {
+        this.ends = ends;
+        this.term = new Term(0, ends);
+        this.begunTerm = term;
         this.executor = executor;
         this.nextTick = nextTick;
         this.limit = limit.compareTo(GRACE) < 0 ? GRACE : limit;
@@ -116,7 +115,7 @@ public final class CallbackQueue {
     /** Returns the term of the calling thread's step. Outside a queue, that term never ends. */
     public static Term currentTerm() {
         Call call = CURRENT.get();
-        return call == null ? new Term() : call.term;
+        return call == null ? new Term(0, null) : call.term;
     }
 
     /**
@@ -132,29 +131,36 @@ public final class CallbackQueue {
         }
     }
 
-    /** As {@link #continueWith}, with a step that waits for leader-only work. That wait counts toward no callback's limit. */
-    public static void continueAfter(CompletableFuture<?> work) {
-        continueWith(awaiting(work));
-    }
-
-    /** Runs a step after those of all listeners for the current notification, once the term has {@linkplain Term#drained drained}. */
-    public static void continueAfterDrain(CallbackStep step) {
+    /**
+     * Runs a step of the calling thread's term after those of all listeners for the current notification, once a wait for leader-only
+     * work has ended. Later notifications can overtake it. A handover waits for it, and the wait counts toward no callback's limit.
+     */
+    public static void continueAfter(CompletableFuture<?> work, CallbackStep step) {
         Call call = CURRENT.get();
         if (call == null) {
-            step.action().run();
+            CompletableFuture<Void> unused = work.thenRun(step.action());
+        } else if (work.isDone()) {
+            call.queue().insertBefore(call.sequence + 1, List.of(step), call);
         } else {
-            call.queue().insertBefore(call.sequence + 1, List.of(awaiting(call.term.drained()), step), call);
+            call.queue().defer(work, step, call.term);
         }
     }
 
-    private static CallbackStep awaiting(CompletableFuture<?> work) {
-        return CallbackStep.internal(() -> {
-            CallbackQueue queue = current();
-            if (queue != null) {
-                queue.awaitedWork = work;
-            }
-            work.join();
+    private void defer(CompletableFuture<?> work, CallbackStep step, Term of) {
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        synchronized (this) {
+            awaitedWork = work;
+            of.deferredSteps = CompletableFuture.allOf(of.deferredSteps, finished);
+        }
+        CompletableFuture<Void> unused = work.thenRun(() -> {
+            add(List.of(step), of);
+            add(List.of(CallbackStep.internal(() -> finished.complete(null))), of);
         });
+    }
+
+    /** Returns the steps that were deferred within a term. */
+    synchronized CompletableFuture<?> deferredSteps(Term of) {
+        return of.deferredSteps;
     }
 
     private synchronized void insertBefore(long sequence, List<CallbackStep> steps, Call cause) {
@@ -168,9 +174,9 @@ public final class CallbackQueue {
         return awaitedWork;
     }
 
-    /** Declares that the current term ends in a handover. */
-    synchronized void drainUntil(CompletableFuture<?> end) {
-        term.drainUntil(end);
+    /** Sets how the callbacks wait for work once the current term has ended. */
+    synchronized void drainWith(Supplier<CompletableFuture<?>> work) {
+        term.drainWith(work);
     }
 
     /** Wraps the actions that the calling thread's step has passed to {@link #continueWith}. */
@@ -184,13 +190,18 @@ public final class CallbackQueue {
 
     /** Adds the steps of one notification. */
     void add(List<CallbackStep> steps) {
+        add(steps, null);
+    }
+
+    /** @param of null for the current term */
+    private void add(List<CallbackStep> steps, @Nullable Term of) {
         if (steps.isEmpty()) {
             return;
         }
         long sequence;
         synchronized (this) {
             sequence = ++lastSequence;
-            waiting.addAll(calls(steps, sequence, term));
+            waiting.addAll(calls(steps, sequence, of == null ? term : of));
             if (!abandoned.isEmpty()) {
                 continueOnSpareThread();
             }
@@ -209,7 +220,7 @@ public final class CallbackQueue {
     }
 
     /** Ends the current term, and then adds its revoked steps. In this order, {@link Term#begin} skips a late elected step and its revoked step together. */
-    void endTerm(List<CallbackStep> revocation) {
+    Term endTerm(List<CallbackStep> revocation) {
         Term ending;
         synchronized (this) {
             ending = term;
@@ -219,8 +230,9 @@ public final class CallbackQueue {
         ending.end();
         add(revocation);
         synchronized (this) {
-            term = new Term();
+            term = new Term(ending.number + 1, ends);
         }
+        return ending;
     }
 
     /** Runs library code and its further steps on the calling thread, between two notifications. */
@@ -280,14 +292,14 @@ public final class CallbackQueue {
         if (call != null) {
             if (call.sequence > begunSequence) {
                 begunSequence = call.sequence;
-                begunTerm = call.term;
+                begunTerm = call.term.number > begunTerm.number ? call.term : begunTerm;
             }
             if (!ticking && call.step.description() != null) {
                 nextTick.execute(this::tick);
                 ticking = true;
             }
             call.execution = new StoppableCall(Thread.currentThread(), limit, GRACE);
-            call.beganNanos = System.nanoTime();
+
             running = call;
         }
         return call;
@@ -345,8 +357,7 @@ public final class CallbackQueue {
             lastInterrupted = null;
         }
         insertBefore(call.sequence, call.followers, call);
-        long took = call.step.description() == null ? 0 : System.nanoTime() - call.beganNanos;
-        busyNanos = waiting.stream().allMatch(this::mustWait) ? 0 : busyNanos + took;
+
         return begin(sequence, null);
     }
 
@@ -433,19 +444,14 @@ public final class CallbackQueue {
     }
 
     synchronized CallbackProgress progress() {
-        if (!awaitedWork.isDone()) {
-            return CallbackProgress.IDLE;
-        }
+
         Call call = running;
         if (call == null) {
             return waiting.stream().allMatch(this::mustWait) ? CallbackProgress.IDLE : CallbackProgress.RUNNING;
         }
         StoppableCall execution = call.execution();
-        if (execution.isOverdue() || execution.waitsForShutdown()) {
-            return CallbackProgress.OVERDUE;
-        }
-        return busyNanos + System.nanoTime() - call.beganNanos >= SLOW_NANOS
-                ? CallbackProgress.SLOW
+        return execution.isOverdue() || execution.waitsForShutdown()
+                ? CallbackProgress.OVERDUE
                 : CallbackProgress.RUNNING;
     }
 

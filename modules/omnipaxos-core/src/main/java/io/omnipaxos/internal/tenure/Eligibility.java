@@ -20,7 +20,7 @@ public final class Eligibility {
             return false;
         }
 
-        /** Returns the leaderships that have a stuck task. The name of the cluster's leadership is empty. */
+        /** Returns the leaderships that have a stuck task or a failing elected callback. The name of the cluster's leadership is empty. */
         default Set<String> stuckLeaderships() {
             return Set.of();
         }

@@ -30,7 +30,7 @@ final class Handover {
     private final AtomicReference<State> state = new AtomicReference<>(State.DRAINING_WITHOUT_TIMEOUT);
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private final CompletableFuture<Void> callbacksReturned = new CompletableFuture<>();
-    private final CompletableFuture<Void> leaseLost = new CompletableFuture<>();
+
     private final CompletableFuture<Boolean> endedInTime = new CompletableFuture<>();
     private boolean late;
 
@@ -62,7 +62,7 @@ final class Handover {
     }
 
     private void revoke(Listeners listeners, String reason) {
-        started.callbacks().drainUntil(CompletableFuture.anyOf(drained, leaseLost, endedInTime));
+
         CompletableFuture<Void> revoked = listeners.revoked(started.callbacks(), reason);
         if (started.callbacks().threads().stream().anyMatch(ShutdownThreads::waitsForShutdown)) {
             started.log().callbackEndsApplication();
@@ -92,7 +92,7 @@ final class Handover {
     }
 
     /** Starts the timeout once. It ends the drain, and interrupts only this tenure's work, because this node may lead again by then. */
-    void limitDrain(BooleanSupplier stillStarted, BooleanSupplier requestedByWork) {
+    void limitDrain(BooleanSupplier stillStarted, BooleanSupplier requestedByWork, Runnable afterInterrupt) {
         if (state.compareAndSet(State.DRAINING_WITHOUT_TIMEOUT, State.DRAINING)) {
             started.context().limit(drained, started.context().drainTimeout(), () -> {
                 List<String> interrupted =
@@ -101,6 +101,7 @@ final class Handover {
                     late = true;
                     started.log().workIsLate(started.context(), interrupted, requestedByWork.getAsBoolean());
                 }
+                afterInterrupt.run();
             });
         }
     }
@@ -116,7 +117,7 @@ final class Handover {
 
     /** The lease has run out. The drain continues, but the requests complete, because this node no longer leads. */
     void leaseLost() {
-        leaseLost.complete(null);
+
         started.requests().answer(CompletableFuture.completedFuture(0L));
     }
 

@@ -45,7 +45,7 @@ final class LeadershipLog {
 
     void callbackIsOverdue(String callback, Duration limit, Thread thread) {
         logger.warn(
-                "{} has not returned within {}, and all later callbacks wait for it. It is interrupted once the leadership has"
+                "{} has not returned within {}, and later callbacks and work wait for it. It is interrupted once the leadership has"
                         + " ended. Move a loop to a @WhileLeader method, or raise omnipaxos.callback.revoke-timeout",
                 named(callback),
                 text(limit),

@@ -98,11 +98,13 @@ final class Listeners {
         }
         CompletableFuture<Void> returned = new CompletableFuture<>();
         queuedToken = 0;
-        queue.endTerm(steps(Kind.REVOKED, "revoked", listener -> listener.revoked(ended.tenure, reason)));
+        Term term = queue.endTerm(steps(Kind.REVOKED, "revoked", listener -> listener.revoked(ended.tenure, reason)));
         // Only now, so that the call can be repeated after running out of memory.
         election = null;
         // A separate task, because a simulated listener takes its time after it has returned.
-        queue.add(List.of(CallbackStep.internal(() -> returned.complete(null))));
+        queue.add(List.of(CallbackStep.internal(() -> {
+            CompletableFuture<Void> unused = queue.deferredSteps(term).thenRun(() -> returned.complete(null));
+        })));
         return returned;
     }
 

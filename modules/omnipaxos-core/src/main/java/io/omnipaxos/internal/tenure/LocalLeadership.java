@@ -61,7 +61,13 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     private volatile @Nullable CallbackQueue lastCallbacks;
 
     private @Nullable Handover handover;
-    private Ballot firstAwaited = Ballot.NONE;
+    private volatile Ballot firstAwaited = Ballot.NONE;
+
+    /** Completes when the callbacks must stop waiting for the work of the latest tenure, with whether it has been interrupted. */
+    private volatile CompletableFuture<Boolean> drainLimit = new CompletableFuture<>();
+
+    /** The latest token whose callbacks have continued although its work was still running. */
+    private volatile long cutShortToken;
 
     private volatile TenureState state = new TenureState(Phase.ENDED, null);
 
@@ -127,7 +133,11 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     /** Begins to use the threads of a node. A leadership can be started again after {@link #stop}. */
     public void start(LeadershipContext context) {
         CallbackQueue callbacks = new CallbackQueue(
-                context.callbacks(), StoppableCall.NEXT_TICK, context.settings().revokeTimeout(), log);
+                context.callbacks(),
+                StoppableCall.NEXT_TICK,
+                context.settings().revokeTimeout(),
+                log,
+                new TermEnds(this, context.loop()));
         lastCallbacks = callbacks;
         HandoverRequests requests = new HandoverRequests(grantor, context, log);
         started = new Started(
@@ -136,8 +146,45 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
 
     /** Begins a tenure, whose lease has been published. Has no effect during a tenure. */
     public void elected(Tenure tenure) {
+        if (!tenure.equals(state.tenure())) {
+            limitFormerDrain();
+        }
         state = new TenureState(Phase.WORKING, tenure);
-        listeners.elected(started().callbacks(), tenure);
+        CompletableFuture<Boolean> limit = drainLimit;
+        Started current = started();
+        current.callbacks().drainWith(() -> drain(current, tenure, limit));
+        listeners.elected(current.callbacks(), tenure);
+    }
+
+    /** A new token waits for the work of the former one no longer than a handover would. */
+    private void limitFormerDrain() {
+        CompletableFuture<Boolean> former = drainLimit;
+        drainLimit = new CompletableFuture<>();
+        if (!admissions.isEmpty()) {
+            Future<?> unused = drainLimit.thenAccept(former::complete);
+            unused = started().context().loop().later(drainTimeout(), () -> former.complete(false));
+        }
+    }
+
+    /** See {@link Term#drain}. Called on the callbacks' thread. */
+    private CompletableFuture<?> drain(Started current, Tenure tenure, CompletableFuture<Boolean> limit) {
+        CompletableFuture<Void> drained = admissions.drained(firstAwaited, tenure.ballot());
+        CompletableFuture<Void> unused = limit.thenAccept(interrupted -> {
+            if (!drained.isDone()) {
+                // The work may ignore its interrupt, and must not commit what it computes from closed state.
+                cutShortToken = Math.max(cutShortToken, tenure.fencingToken());
+                if (!interrupted) {
+                    log.interruptedOnLoss(current.context(), admissions.interruptRunning(tenure.ballot()));
+                }
+                drained.complete(null);
+            }
+        });
+        return drained;
+    }
+
+    /** Cuts the work short for which the callbacks of an ended tenure are waiting. Thread-safe. */
+    public void endDrains() {
+        drainLimit.complete(false);
     }
 
     public void leaderChanged(LeaderChange change) {
@@ -158,7 +205,9 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     public void limitHandover() {
         Started current = started();
         if (handover != null) {
-            handover.limitDrain(() -> current.equals(started), () -> !requestOfWork.isDone());
+            CompletableFuture<Boolean> limit = drainLimit;
+            handover.limitDrain(
+                    () -> current.equals(started), () -> !requestOfWork.isDone(), () -> limit.complete(true));
         }
     }
 
@@ -265,7 +314,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
         if (admitsWork()) {
             CompletableFuture<Void> unused = listeners.suspended(current.callbacks(), "the lease lapsed briefly");
             reportEndOfWork(current, election.tenure);
-            listeners.elected(current.callbacks(), election.tenure);
+            elected(election.tenure);
         } else {
             Future<?> unused = current.context().loop().later(LAPSE_POLL, () -> reportLapse(election));
         }
@@ -294,6 +343,7 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     /** As {@link #abort}. Afterwards no work is interrupted and no listener is called. */
     public void stop(String reason) {
         abort(reason);
+        endDrains();
         started = null;
     }
 
@@ -397,7 +447,9 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     public LeaseState leaseState(long fencingToken) {
         Lease held = admissions.heldLease();
         if (held != null) {
-            return held.fencingToken() == fencingToken ? LeaseState.HELD : LeaseState.ENDED;
+            return held.fencingToken() == fencingToken && fencingToken != cutShortToken
+                    ? LeaseState.HELD
+                    : LeaseState.ENDED;
         }
         return state.retains(fencingToken) ? LeaseState.SUSPENDED : LeaseState.ENDED;
     }
@@ -542,7 +594,12 @@ public final class LocalLeadership implements Leadership, LeadershipView, WorkOw
     public CompletableFuture<Boolean> renew(long token) {
         return hasEnded(token)
                 ? CompletableFuture.completedFuture(true)
-                : request(grantor.pid(), false, true, successor -> {}).thenApply(handedOver -> hasEnded(token));
+                : renew().thenApply(handedOver -> hasEnded(token));
+    }
+
+    /** Hands the leadership over to this node. Thread-safe. */
+    CompletableFuture<Boolean> renew() {
+        return request(grantor.pid(), false, true, successor -> {});
     }
 
     private boolean hasEnded(long token) {

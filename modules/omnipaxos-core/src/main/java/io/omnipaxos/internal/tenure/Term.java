@@ -1,10 +1,13 @@
 package io.omnipaxos.internal.tenure;
 
+import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The notifications of a leadership up to and including one revocation. A tenure that resumes has several terms. Its end is signalled
@@ -23,9 +26,18 @@ public final class Term {
     private final Map<Object, Boolean> electedRegistrations = new WeakHashMap<>(2);
 
     private volatile boolean cancelled;
-    private volatile CompletableFuture<?> drained = CompletableFuture.completedFuture(null);
+    private volatile Supplier<CompletableFuture<?>> drain = () -> CompletableFuture.completedFuture(null);
 
-    Term() {}
+    /** Completes once the steps that were deferred within this term have run. Guarded by the queue. */
+    CompletableFuture<?> deferredSteps = CompletableFuture.completedFuture(null);
+
+    final long number;
+    private final @Nullable TermEnds ends;
+
+    Term(long number, @Nullable TermEnds ends) {
+        this.number = number;
+        this.ends = ends;
+    }
 
     /** Runs an action, which must not block, when the leadership ends, is suspended or begins a handover. */
     public void onEnd(Runnable action) {
@@ -42,13 +54,30 @@ public final class Term {
         CompletableFuture<Void> unused = resumed.thenAccept(action);
     }
 
-    /** Completes once the work that the term's handover waits for has ended, or the lease is lost. Complete outside a handover. */
-    public CompletableFuture<?> drained() {
-        return drained.copy();
+    /**
+     * Waits for the work that is running after the end of the term. If a handover times out, or another token has waited for the drain
+     * timeout, that work is cut short instead. Complete the result to stop waiting.
+     */
+    public CompletableFuture<?> drain() {
+        return drain.get();
     }
 
-    void drainUntil(CompletableFuture<?> end) {
-        drained = end;
+    void drainWith(Supplier<CompletableFuture<?>> work) {
+        drain = work;
+    }
+
+    /** Ends the term after a delay, so that another node or a new token continues. */
+    public void giveUp(Duration delay) {
+        if (ends != null) {
+            ends.giveUp(this, delay);
+        }
+    }
+
+    /** Continues with a new token as soon as no job or call is running. */
+    public void renewWhenIdle() {
+        if (ends != null) {
+            ends.renewWhenIdle(this);
+        }
     }
 
     public boolean hasEnded() {

@@ -32,7 +32,7 @@ public final class CallbacksStress {
 
         private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
         private final LeadershipLog log = new LeadershipLog("");
-        private final CallbackQueue queue = new CallbackQueue(waiting::add, tick -> {}, Duration.ZERO, log);
+        private final CallbackQueue queue = new CallbackQueue(waiting::add, tick -> {}, Duration.ZERO, log, null);
         private final Listeners listeners = new Listeners(log);
         private final StringBuilder told = new StringBuilder();
 

@@ -37,7 +37,7 @@ class CallbackQueueTest {
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> release = new CompletableFuture<>();
     private final CallbackQueue queue =
-            new CallbackQueue(thread, ticks::add, Duration.ofSeconds(10), new LeadershipLog(""));
+            new CallbackQueue(thread, ticks::add, Duration.ofSeconds(10), new LeadershipLog(""), null);
     private final Listeners listeners = new Listeners(new LeadershipLog(""));
 
     @AfterEach
@@ -220,7 +220,7 @@ class CallbackQueueTest {
                 }
             }
         }.start();
-        CallbackQueue slow = new CallbackQueue(slowToInterrupt, ticks::add, Duration.ZERO, new LeadershipLog(""));
+        CallbackQueue slow = new CallbackQueue(slowToInterrupt, ticks::add, Duration.ZERO, new LeadershipLog(""), null);
         slow.add(List.of(step(Kind.ELECTED, "a", this::blockInterruptibly)));
         expect("+a");
         Thread caller = threads.iterator().next();

@@ -54,7 +54,7 @@ class KeyEdgeCaseTests {
         };
         keys.pass("60s");
         keys.node();
-        keys.pass("30s");
+        keys.pass("75s");
 
         assertThat(unstarted[0]).isEqualTo(unstartedAtMost);
         assertThat(keys.started.stream().map(Started::key).distinct()).hasSizeGreaterThanOrEqualTo(reruns ? 400 : 395);

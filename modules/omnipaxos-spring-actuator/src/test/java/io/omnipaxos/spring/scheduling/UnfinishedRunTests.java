@@ -172,14 +172,14 @@ class UnfinishedRunTests {
     }
 
     @Test
-    void aNodeInContactThatReportsNothingIsWaitedForOnlyBriefly() {
+    void aNodeInContactThatReportsNothingIsWaitedForLikeASilentOne() {
         start(false, true);
         cluster.inContact.add(first.pid);
-
         duringFirstRun(this::crashFirst);
-        cluster.pass("10s");
 
-        assertThat(cluster.starts()).containsExactly("00:01:00", "00:01:05");
+        cluster.pass("50s");
+
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:01:45");
     }
 
     @Test
@@ -278,7 +278,8 @@ class UnfinishedRunTests {
             cluster.pass("20s");
             cluster.crash(first);
         });
-        cluster.pass("10s");
+
+        cluster.pass("50s");
         look(third);
 
         assertThat(seen.get(0).runs())
@@ -291,10 +292,10 @@ class UnfinishedRunTests {
     void anOldSignOfLifeCostsNoScheduledTime() {
         start(false, false);
         duringFirstRun(this::crashFirst);
-        cluster.pass("10s");
+        cluster.pass("50s");
         RunRecord interrupted = cluster.record().runs().get(0);
         cluster.loseLeader();
-        cluster.pass("60s");
+        cluster.pass("20s");
 
         JobService.append(second.log, JOB, JobCommand.Start.signOfLife(interrupted))
                 .join();
@@ -345,13 +346,31 @@ class UnfinishedRunTests {
     }
 
     @Test
-    void byDefaultTheSuccessorOfASilentNodeDoesNotWait() {
+    void byDefaultTheSuccessorOfASilentNodeWaitsFortyFiveSeconds() {
         start(false, true);
-
         duringFirstRun(this::crashFirst);
+
+        cluster.pass("50s");
+
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:01:45");
+    }
+
+    @Test
+    void byDefaultARunDoesNotOverlapOneThatIsPaused() {
+        schedule = node -> node.cron("*/5 * * * * *");
+        start(false, false);
+        List<Integer> startedMeanwhile = new ArrayList<>();
+        duringFirstRun(() -> {
+            first.frozen = true;
+            cluster.elect(second);
+            cluster.pass("40s");
+            startedMeanwhile.add(cluster.started.size());
+            first.frozen = false;
+        });
         cluster.pass("10s");
 
-        assertThat(cluster.starts()).containsExactly("00:01:00", "00:01:00");
+        assertThat(startedMeanwhile).containsExactly(1);
+        assertThat(cluster.started).hasSizeGreaterThan(1);
     }
 
     @Test

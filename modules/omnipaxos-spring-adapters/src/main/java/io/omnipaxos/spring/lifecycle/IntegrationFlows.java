@@ -1,11 +1,11 @@
 package io.omnipaxos.spring.lifecycle;
 
+import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.spring.StartupFault;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.FactoryBean;
@@ -20,9 +20,11 @@ final class IntegrationFlows {
 
     static final String TYPE = "org.springframework.integration.dsl.IntegrationFlow";
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderLifecyclePostProcessor.class);
-
     private IntegrationFlows() {}
+
+    static boolean isSource(Object bean) {
+        return bean instanceof IntegrationFlow || bean instanceof AbstractEndpoint;
+    }
 
     /** If the bean is a flow, leaves the start of its source to it. Returns the names of the beans that the context must not start. */
     static List<String> disableSource(String description, Object bean, BeanFactory beans) {
@@ -54,24 +56,26 @@ final class IntegrationFlows {
     }
 
     /**
-     * The consumer of a channel keeps running, because what the application sends there on a follower would be lost. A publisher is not
-     * cancelled with its flow, because a sink may reject the next leadership's subscription.
+     * The consumer of a channel is not stopped unasked, because what the application sends there on a follower would be lost. A publisher
+     * cannot be cancelled with its flow, because a sink may reject the next leadership's subscription.
      */
     private static void disable(String description, AbstractEndpoint first) {
         if (readsPublisher(first)) {
-            LOGGER.warn(
-                    "The @LeaderLifecycle {} is a flow that begins with a Publisher, which stays subscribed when the flow stops. A former"
-                            + " leader then discards its messages. Begin the flow with a MessageProducerSupport whose doStart calls"
-                            + " subscribeToPublisher",
-                    description);
+            throw refusal(
+                    description
+                            + " is a flow that begins with a Publisher, so a former leader would discard its messages",
+                    "Begin the flow with a MessageProducerSupport whose doStart calls subscribeToPublisher.");
         } else if (first instanceof IntegrationConsumer && first.isAutoStartup()) {
-            LOGGER.warn(
-                    "The @LeaderLifecycle {} is a flow that begins with a channel, so a follower also handles what is sent to it. Move"
-                            + " the annotation to the flow that produces its messages, or set autoStartup(false) on its first endpoint",
-                    description);
-            return;
+            throw refusal(
+                    description
+                            + " is a flow that begins with a channel, so a follower would also handle what is sent to it",
+                    "Move the annotation to the flow that produces its messages, or set autoStartup(false) on its first endpoint.");
         }
         first.setAutoStartup(false);
+    }
+
+    private static OmniPaxosStartupException refusal(String problem, String action) {
+        return new OmniPaxosStartupException(List.of(new StartupFault("The @LeaderLifecycle " + problem, action)));
     }
 
     /** A flow from a publisher begins with a channel whose name is generated. */

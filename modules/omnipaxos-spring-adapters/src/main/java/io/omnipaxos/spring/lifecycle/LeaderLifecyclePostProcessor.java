@@ -5,12 +5,14 @@ import io.omnipaxos.internal.lifecycle.Member;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.guard.LeaderOnlyRules;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -43,14 +46,22 @@ import org.springframework.util.ClassUtils;
 public final class LeaderLifecyclePostProcessor
         implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, AopInfrastructureBean {
 
+    private static final String STATE_ORDER =
+            "Write @LeaderLifecycle(usedByWork = true) if leader-only work uses it, so that it stops"
+                    + " after that work. Write @LeaderLifecycle(stopsWork = true) if it feeds that work, so that it stops first.";
+
     private final Supplier<LeaderLifecycles> lifecycles;
 
-    /** The groups of the annotated beans that are being initialized. */
-    private final Map<String, LifecycleGroup> groups = new ConcurrentHashMap<>();
+    /** The annotations of the beans that are being initialized. */
+    private final Map<String, LeaderLifecycle> annotations = new ConcurrentHashMap<>();
 
     /** Those of these beans that are listener containers. */
     private final Map<String, Member> containers = new ConcurrentHashMap<>();
 
+    /** Whether it is known which beans are injected into others. */
+    private volatile boolean singletonsExist;
+
+    private final List<Runnable> undecided = new CopyOnWriteArrayList<>();
     private @Nullable ConfigurableListableBeanFactory beanFactory;
 
     public LeaderLifecyclePostProcessor(Supplier<LeaderLifecycles> lifecycles) {
@@ -75,39 +86,80 @@ public final class LeaderLifecyclePostProcessor
         if (!(bean instanceof SmartLifecycle component) || bean instanceof FactoryBean || !definition.isSingleton()) {
             throw unsupported(beanName);
         }
-        LifecycleGroup group = lifecycles.get().group(annotation, describe(beanName));
-        groups.put(beanName, group);
-        lifecycles.get().contextStarts().excludeBean(beanName);
-        if (annotation.usedByWork()) {
-            lifecycles.get().contextStarts().excludeFromStops(beanName);
+        if (annotation.usedByWork() && annotation.stopsWork()) {
+            throw fault(beanName, "has both usedByWork and stopsWork", STATE_ORDER);
         }
-        ListenerContainers.protect(describe(beanName), component, group)
+        annotations.put(beanName, annotation);
+        lifecycles.get().contextStarts().excludeBean(beanName);
+        ListenerContainers.protect(describe(beanName), component, group(beanName, annotation, annotation.usedByWork()))
                 .ifPresent(member -> containers.put(beanName, member));
         return bean;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
-        LifecycleGroup group = groups.remove(beanName);
-        if (group == null || !(bean instanceof SmartLifecycle component)) {
+        LeaderLifecycle annotation = annotations.remove(beanName);
+        if (annotation == null || !(bean instanceof SmartLifecycle component)) {
             return bean;
         }
+        boolean source = annotation.stopsWork() || containers.containsKey(beanName);
         Member member = Objects.requireNonNullElseGet(
                 containers.remove(beanName), () -> Member.of(describe(beanName), component));
         if (ClassUtils.isPresent(IntegrationFlows.TYPE, getClass().getClassLoader())) {
+            source |= IntegrationFlows.isSource(component);
             IntegrationFlows.disableSource(describe(beanName), component, Objects.requireNonNull(beanFactory))
                     .forEach(part -> lifecycles.get().contextStarts().excludePart(part, beanName));
         }
         if (AutoStartup.disable(component)) {
-            group.add(member);
+            add(beanName, annotation, source, member);
             return component;
         }
         // The proxy sees the application's calls, so any other end of the bean is a failure.
         AtomicBoolean stopped = new AtomicBoolean();
         Object proxy = withoutStart(component, beanName, stopped);
-        group.add(
+        add(
+                beanName,
+                annotation,
+                source,
                 member.beforeStart(() -> stopped.set(false)).failedIf(() -> !component.isRunning() && !stopped.get()));
         return proxy;
+    }
+
+    private LifecycleGroup group(String beanName, LeaderLifecycle annotation, boolean usedByWork) {
+        if (usedByWork) {
+            lifecycles.get().contextStarts().excludeFromStops(beanName);
+        }
+        return lifecycles.get().group(annotation.name(), describe(beanName), usedByWork);
+    }
+
+    /** @param source whether the bean is known to feed the work */
+    private void add(String beanName, LeaderLifecycle annotation, boolean source, Member member) {
+        Runnable addition =
+                () -> group(beanName, annotation, annotation.usedByWork() || (!source && isInjected(beanName)))
+                        .add(member);
+        if (singletonsExist) {
+            addition.run();
+        } else {
+            undecided.add(addition);
+        }
+    }
+
+    /** A bean that is injected and can also call leader-only methods may be either a client or a source of the work. */
+    private boolean isInjected(String beanName) {
+        ConfigurableListableBeanFactory factory = Objects.requireNonNull(beanFactory);
+        boolean injected = factory.getDependentBeans(beanName).length > 0;
+        if (injected
+                && Stream.of(factory.getDependenciesForBean(beanName))
+                        .map(name ->
+                                factory.containsBean(name) ? AutoProxyUtils.determineTargetClass(factory, name) : null)
+                        .anyMatch(type -> type != null
+                                && new LeaderOnlyRules().names(type).findAny().isPresent())) {
+            throw fault(
+                    beanName,
+                    "is injected into another bean, and itself uses a bean with leader-only methods",
+                    STATE_ORDER);
+        }
+        return injected;
     }
 
     /** Finds the annotated beans that would otherwise be created only at their first use, if at all. */
@@ -126,6 +178,9 @@ public final class LeaderLifecyclePostProcessor
                 Object unused = factory.getBean(beanName);
             }
         }
+        singletonsExist = true;
+        undecided.forEach(Runnable::run);
+        undecided.clear();
     }
 
     static boolean isAnnotated(ConfigurableListableBeanFactory factory, String beanName) {

@@ -1,13 +1,11 @@
 package io.omnipaxos.spring.lifecycle;
 
 import io.omnipaxos.internal.lifecycle.LifecycleGroup;
-import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.node.AbstractLifecycle;
 import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
-import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,22 +66,11 @@ public final class LeaderLifecycles extends AbstractLifecycle
 
     /** Returns the group of a leadership, whose name may contain placeholders. */
     LifecycleGroup group(String name, String description) {
-        return group(new Key(names.require(name, description), false));
+        return group(name, description, false);
     }
 
-    LifecycleGroup group(LeaderLifecycle annotation, String description) {
-        Key key = new Key(names.require(annotation.name(), description), annotation.usedByWork());
-        LifecycleGroup group = group(key);
-        if (!key.usedByWork()) {
-            Preparations.of(beanFactory)
-                    .get(key.name())
-                    .undeclaredResources()
-                    .add("@LeaderLifecycle " + description, group::hasStarted);
-        }
-        return group;
-    }
-
-    private LifecycleGroup group(Key key) {
+    LifecycleGroup group(String name, String description, boolean usedByWork) {
+        Key key = new Key(names.require(name, description), usedByWork);
         LifecycleGroup group = groups.computeIfAbsent(key, this::createGroup);
         if (isRunning()) {
             subscribe(key, group);
@@ -102,6 +89,7 @@ public final class LeaderLifecycles extends AbstractLifecycle
 
     private LifecycleGroup createGroup(Key key) {
         return new LifecycleGroup(
+                key.name(),
                 SingletonSupplier.of(() -> leaderships.get(key.name())),
                 () -> isRunning() && (key.usedByWork() || !contextStopping),
                 executor);
@@ -115,14 +103,10 @@ public final class LeaderLifecycles extends AbstractLifecycle
             if (subscriptions.containsKey(key)) {
                 return;
             }
-            if (key.name().isEmpty() || key.usedByWork()) {
-                // Registers the callbacks of the group, which is no bean so that other applications have none.
-                Object callbacks = key.usedByWork() ? group.usedByWork(key.name()) : group;
-                beanFactory.initializeBean(callbacks, LifecycleGroup.class.getName());
-                subscriptions.put(key, () -> beanFactory.destroyBean(callbacks));
-            } else {
-                subscriptions.put(key, leaderships.named().get().addListener(key.name(), group)::close);
-            }
+            // Registers the callbacks of the group, which is no bean so that other applications have none.
+            Object callbacks = key.usedByWork() ? group.usedByWork() : group;
+            beanFactory.initializeBean(callbacks, LifecycleGroup.class.getName());
+            subscriptions.put(key, () -> beanFactory.destroyBean(callbacks));
         }
     }
 

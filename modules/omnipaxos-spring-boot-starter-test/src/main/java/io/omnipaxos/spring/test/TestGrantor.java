@@ -136,8 +136,12 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
         } catch (CompletionException failed) {
             throw new IllegalStateException("the leadership could not be changed", failed.getCause());
         }
-        callbacks.await(callbacks.idle());
+        awaitCallbacks();
         return result;
+    }
+
+    void awaitCallbacks() {
+        callbacks.await(callbacks.idle());
     }
 
     private void endTenure(String reason) {

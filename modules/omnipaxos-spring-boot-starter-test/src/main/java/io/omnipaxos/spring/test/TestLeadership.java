@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * throw {@link CallbackError} if any has failed. Each leadership has a higher token than the earlier ones, across all
  * tests that share the context.
  *
+ * <p>As on a node, the {@code usedByWork} callbacks wait for leader-only work that is still running, and the next elected callbacks wait
+ * for them. The methods then return before those have been called.
+ *
  * <p>A change also starts or interrupts the {@code @WhileLeader} tasks. It waits until they have begun or returned, or have ignored the
  * interrupt for three seconds. A task that is still running after its test fails that test.
  *
@@ -225,7 +228,7 @@ public final class TestLeadership implements Leadership, AutoCloseable {
 
     @Override
     public boolean isLeader() {
-        return leadership.isLeader();
+        return namedWork.askedByApplication().orElse(leadership).isLeader();
     }
 
     @Override
@@ -306,6 +309,12 @@ public final class TestLeadership implements Leadership, AutoCloseable {
         } finally {
             endUnnamed(reason);
         }
+        // Work that a test has left running must not delay the callbacks of the next one.
+        change(() -> {
+            names.endDrains();
+            leadership.endDrains();
+            return true;
+        });
     }
 
     private void endUnnamed(String reason) {
@@ -332,6 +341,10 @@ public final class TestLeadership implements Leadership, AutoCloseable {
         synchronized (grantor) {
             result = change.get();
         }
+        tasks.all().forEach(task -> task.settled().join());
+        // The callbacks that have waited for a task can start it again.
+        names.settle();
+        grantor.awaitCallbacks();
         tasks.all().forEach(task -> task.settled().join());
         List<CallbackError.Failure> seen = Stream.generate(failures::poll)
                 .takeWhile(failure -> failure != null)

@@ -63,7 +63,7 @@ class LeadershipRecorder {
         onElected.accept(leadership);
     }
 
-    @OnLeaderRevoked
+    @OnLeaderRevoked(stopsWork = true)
     void revoked(Leadership leadership, Tenure tenure) {
         boolean holdsLease = leadership.holdsLease(tenure.fencingToken());
         told.add("revoked " + tenure.fencingToken() + (holdsLease ? " holding the lease" : ""));
@@ -82,8 +82,10 @@ class LeadershipRecorder {
     }
 
     @EventListener
-    void revokedEvent(LeaderRevokedEvent event) {
-        told.add("event revoked");
+    void anyEvent(Object event) {
+        if (event instanceof LeaderRevokedEvent) {
+            told.add("event revoked");
+        }
     }
 
     @EventListener

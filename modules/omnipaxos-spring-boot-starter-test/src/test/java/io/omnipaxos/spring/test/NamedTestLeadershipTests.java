@@ -214,7 +214,7 @@ class NamedTestLeadershipTests {
             calls.add("elected");
         }
 
-        @OnLeaderRevoked(name = "invoices")
+        @OnLeaderRevoked(name = "invoices", stopsWork = true)
         void revoked() {
             calls.add("revoked");
         }

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.internal.lifecycle.OverdueCallbacks;
+import io.omnipaxos.internal.lifecycle.Preparations;
+import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -19,13 +23,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -33,12 +34,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
-/** The work of a bean waits for that bean's elected callback, which here runs what each test sets. */
+/** Work waits for the elected callbacks, one of which here runs what each test sets. */
 @SpringBootTest(
         classes = PreparationTests.Application.class,
         properties = {"omnipaxos.callback.revoke-timeout=1m", "server.tomcat.threads.max=4"})
 @AutoConfigureTestLeadership
-@ExtendWith(OutputCaptureExtension.class)
 class PreparationTests {
 
     private final CompletableFuture<Void> loading = new CompletableFuture<>();
@@ -79,22 +79,17 @@ class PreparationTests {
     }
 
     @Test
-    void aRequestInATransactionRunsBesideASlowCallbackWithAWarning(CapturedOutput output) {
+    void aRequestInATransactionWaitsForASlowCallback() {
         CompletableFuture<?> elected = electAndLoad("invoices");
-
         CompletableFuture<Boolean> request = waitingRequest(() -> {
             TransactionSynchronizationManager.setActualTransactionActive(true);
-            invoices.issueNamed();
             return invoices.issueNamed();
         });
 
-        assertThat(request.join()).as("the bean was loaded").isFalse();
-        assertThat(overdueCallbacks()).isEmpty();
-        assertThat(output)
-                .containsOnlyOnce(
-                        "Invoices.issueNamed() runs before the end of @OnLeaderElected Invoices.reloadNamed()")
-                .contains("declare @OnLeaderElected(usedByWork = true)");
+        await().during(Duration.ofMillis(1200)).until(() -> !request.isDone());
         loaded.complete(null);
+
+        assertThat(request.join()).as("the bean was loaded").isTrue();
         elected.join();
     }
 
@@ -106,7 +101,7 @@ class PreparationTests {
 
         assertThatThrownBy(waitingRequest(invoices::issue)::join)
                 .hasCauseInstanceOf(NotLeaderException.class)
-                .hasMessageContaining("too many requests");
+                .hasMessageContaining("have not returned");
 
         loaded.complete(null);
         assertThat(waiting).allMatch(CompletableFuture::join);
@@ -114,25 +109,33 @@ class PreparationTests {
     }
 
     @Test
-    void otherBeansDoNotWait() {
+    void otherBeansWaitToo() {
         CompletableFuture<?> elected = electAndLoad("");
-
-        assertThat(reminders.send()).isTrue();
-        assertThat(overdueCallbacks()).isEmpty();
+        CompletableFuture<Boolean> request = waitingRequest(reminders::send);
+        assertThat(request).isNotDone();
 
         loaded.complete(null);
+
+        assertThat(request.join()).isTrue();
         elected.join();
     }
 
     @Test
-    void aCallbackThatThrowsEndsTheWait() {
+    void aCallbackThatThrowsRefusesTheWorkAndEndsTheLeadership(@Autowired Preparations preparations) {
         CompletableFuture<?> elected = electAndLoad("");
         CompletableFuture<Boolean> request = waitingRequest(invoices::issue);
 
         loaded.completeExceptionally(new IllegalStateException("no database"));
 
-        assertThat(request.join()).isFalse();
+        assertThatThrownBy(request::join).hasCauseInstanceOf(NotLeaderException.class);
         assertThatThrownBy(elected::join).hasRootCauseMessage("no database");
+        assertThatThrownBy(reminders::send).isInstanceOf(NotLeaderException.class);
+        assertThat(preparations.problems())
+                .singleElement()
+                .extracting(ComponentProblem::description)
+                .isEqualTo("@OnLeaderElected Invoices.reload()");
+        assertThat(preparations.addFailing(Set.of())).containsExactly("");
+        await().until(() -> !leadership.isLeader());
     }
 
     @Test
@@ -158,7 +161,10 @@ class PreparationTests {
             calls.add(invoices.issue());
             calls.add(CompletableFuture.supplyAsync(invoices::issue, work -> new Thread(work).start())
                     .join());
-            calls.add(CompletableFuture.supplyAsync(invoices::issue, pool).join());
+            calls.add(CompletableFuture.supplyAsync(
+                            invoices::issue,
+                            work -> pool.execute(WorkContext.current().wrap(work)))
+                    .join());
             calls.add(overdueCallbacks().isEmpty());
         };
 
@@ -166,6 +172,22 @@ class PreparationTests {
         pool.shutdown();
 
         assertThat(calls).containsExactly(false, false, false, true);
+    }
+
+    @Test
+    void aThreadThatTheCallbackHasOnlyStartedWaits() {
+        CompletableFuture<Boolean> call = new CompletableFuture<>();
+        script.reload = () -> {
+            Thread consumer = new Thread(() -> call.complete(invoices.issue()));
+            consumer.start();
+            while (consumer.isAlive() && consumer.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+            }
+        };
+
+        leadership.elect();
+
+        assertThat(call.join()).as("the bean was loaded").isTrue();
     }
 
     private List<?> overdueCallbacks() {
@@ -216,7 +238,7 @@ class PreparationTests {
             loaded = true;
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(usedByWork = true)
         void discard() {
             loaded = false;
         }

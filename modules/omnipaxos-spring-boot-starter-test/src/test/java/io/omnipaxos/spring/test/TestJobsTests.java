@@ -195,6 +195,10 @@ class TestJobsTests {
         @LeaderOnly
         @Scheduled(cron = "@daily")
         int count() throws Exception {
+            return note();
+        }
+
+        private int note() throws Exception {
             SEEN.addAll(
                     List.of(ScheduledRun.current().orElseThrow(), leadership.fencingToken(), Thread.currentThread()));
             work.call();
@@ -205,7 +209,7 @@ class TestJobsTests {
         @LeaderOnly
         @Scheduled(cron = "@daily")
         void async() throws Exception {
-            count();
+ note();
         }
 
         @LeaderOnly
@@ -219,7 +223,7 @@ class TestJobsTests {
         @LeaderOnly(name = "reports", job = "${job.name}")
         @Scheduled(fixedRate = 1)
         void named() throws Exception {
-            count();
+            note();
         }
 
         @LeaderOnly

@@ -200,7 +200,7 @@ class TestLeaderTaskTests {
             script.calls.add("elected");
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(usedByWork = true)
         void save() {
             if (script.unit != null) {
                 script.calls.add("revoked");

@@ -17,21 +17,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** Callbacks and lifecycle beans that declare {@code usedByWork}, beside a callback that does not. */
+/** Callbacks and lifecycle beans that declare {@code usedByWork}, beside a callback that stops the work. */
 @SpringBootTest(classes = UsedByWorkTests.Application.class, properties = "omnipaxos.handover.drain-timeout=10m")
 @AutoConfigureTestLeadership
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("feature")
 class UsedByWorkTests {
 
@@ -113,33 +109,32 @@ class UsedByWorkTests {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLostLeaseClosesThemAtOnce(boolean duringHandover) {
+    void aLostLeaseClosesThemAfterTheWorkToo(boolean duringHandover) {
         beginWork();
         if (duringHandover) {
             CompletableFuture<Boolean> unused = leadership.resign();
             await().until(() -> !EVENTS.isEmpty());
         }
 
-        CompletableFuture<Void> revoked = inBackground(leadership::revoke);
+        leadership.revoke();
 
-        await().untilAsserted(() -> assertThat(EVENTS).containsExactly("told to stop", "closed", "disconnected"));
+        assertThat(EVENTS).containsExactly("told to stop");
         proceed.complete(null);
-        revoked.join();
-        await().until(() -> EVENTS.contains("finished"));
+        await().untilAsserted(
+                        () -> assertThat(EVENTS).containsExactly("told to stop", "finished", "closed", "disconnected"));
     }
 
     @Test
-    void workThatFailsInAHandoverNamesTheUndeclaredCallback(CapturedOutput output) {
+    void theNextElectionWaitsForTheWorkWithoutBlockingTheTest() {
         beginWork();
-        CompletableFuture<Boolean> resigned = leadership.resign();
-        await().until(() -> !EVENTS.isEmpty());
 
-        proceed.completeExceptionally(new IllegalStateException("closed"));
-        resigned.join();
+        leadership.elect();
 
-        assertThat(output)
-                .contains("Export.run() failed in a handover", "[@OnLeaderRevoked Export.stop()]", "usedByWork = true")
-                .contains("If the exception comes from a closed resource");
+        assertThat(EVENTS).containsExactly("told to stop");
+        proceed.complete(null);
+        await().untilAsserted(() -> assertThat(EVENTS)
+                .containsExactly(
+                        "told to stop", "finished", "closed", "disconnected", "connecting", "connected", "task"));
     }
 
     private void beginWork() {
@@ -177,7 +172,8 @@ class UsedByWorkTests {
         }
     }
 
-    @LeaderLifecycle(usedByWork = true)
+    /** Counts as used by work, because it is injected. */
+    @LeaderLifecycle
     static class Client implements SmartLifecycle {
 
         private volatile CompletableFuture<Void> reachable = CompletableFuture.completedFuture(null);
@@ -209,6 +205,8 @@ class UsedByWorkTests {
 
     static class Export {
 
+        Export(Client client) {}
+
         @WhileLeader
         void watch() throws InterruptedException {
             EVENTS.add("task");
@@ -227,7 +225,7 @@ class UsedByWorkTests {
             EVENTS.add("quoted");
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         void stop() {
             EVENTS.add("told to stop");
         }

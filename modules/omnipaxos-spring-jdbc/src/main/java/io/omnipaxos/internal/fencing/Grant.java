@@ -84,7 +84,7 @@ final class Grant {
         this.resource = resource;
         this.token = token;
         this.lease = run != null && resource.kind() != Resource.Kind.LOCK && outlastsLeadership(run, isStrict)
-                ? () -> run.isStopped() ? lease.get() : LeaseState.HELD
+                ? () -> run.isStopped() || run.progress().wasInterruptedByLeadership() ? lease.get() : LeaseState.HELD
                 : lease;
         this.run = run;
         this.blocksSuccessor = run != null;
@@ -92,7 +92,7 @@ final class Grant {
     }
 
     /**
-     * Whether a run holds its job until it is stopped, even if its leadership ends. The successor waits for such a run, so a refusal
+     * Whether a run holds its job until it is stopped or interrupted, even if its leadership ends. The successor waits for such a run, so a refusal
      * would only lose its work, and let the next run repeat its calls to other systems.
      */
     static boolean outlastsLeadership(JobRun run, boolean isStrict) {

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.locks;
 
 import io.omnipaxos.internal.fencing.ThreadTransactions;
 import io.omnipaxos.internal.jdbc.Pools;
+import io.omnipaxos.internal.transaction.CurrentTransaction;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -12,8 +13,6 @@ import java.util.List;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds the transactions on MariaDB and MySQL that may have a snapshot, and would overwrite later changes without an error. An
@@ -21,8 +20,6 @@ import org.springframework.util.ReflectionUtils;
  */
 final class Snapshots {
 
-    private static final String TEST_TRANSACTION = "org.springframework.test.context.transaction.TestTransaction";
-    private static final ClassLoader LOADER = Snapshots.class.getClassLoader();
     private static final int NOT_SETTABLE_IN_TRANSACTION = 1766;
 
     private Snapshots() {}
@@ -53,7 +50,7 @@ final class Snapshots {
                     && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ
                     && hasUsedTable(
                             connection, server.getDatabaseProductVersion().contains("MariaDB"))
-                    && !isOfTest();
+                    && !CurrentTransaction.isOfTest();
         } catch (SQLException failure) {
             throw new UncategorizedSQLException("Checking the transaction of a lock", null, failure);
         }
@@ -75,13 +72,6 @@ final class Snapshots {
             }
             return true;
         }
-    }
-
-    /** A {@code @Transactional} test prepares its rows in the same transaction, which it then rolls back. */
-    private static boolean isOfTest() {
-        return ClassUtils.isPresent(TEST_TRANSACTION, LOADER)
-                && Boolean.TRUE.equals(ReflectionUtils.invokeMethod(
-                        ClassUtils.getMethod(ClassUtils.resolveClassName(TEST_TRANSACTION, LOADER), "isActive"), null));
     }
 
     static IllegalStateException refusal(String key) {

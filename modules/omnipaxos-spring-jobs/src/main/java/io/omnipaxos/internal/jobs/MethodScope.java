@@ -2,11 +2,15 @@ package io.omnipaxos.internal.jobs;
 
 import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
 
+import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.JobScope;
+import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.lifecycle.Preparations;
+import io.omnipaxos.internal.lifecycle.WorkGate;
 import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.service.job.JobService;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The scope of an annotated method. */
@@ -16,9 +20,12 @@ final class MethodScope implements JobScope {
     private final JobService records;
     private volatile Runnable nameRequest = () -> {};
 
-    private volatile BiPredicate<WorkOwner, Long> preparing = (leadership, token) -> false;
+    private volatile @Nullable WorkGate gate;
 
-    MethodScope(String leadershipName, JobService records) {
+    private final Predicate<String> isDeclared;
+
+    MethodScope(String leadershipName, JobService records, Predicate<String> isDeclared) {
+        this.isDeclared = isDeclared;
         this.leadershipName = leadershipName;
         this.records = records;
     }
@@ -27,13 +34,14 @@ final class MethodScope implements JobScope {
         nameRequest = request;
     }
 
-    void setBean(Object bean, Preparations preparations) {
-        preparing = (leadership, token) -> preparations.get(leadershipName).isPreparing(bean, leadership, token);
+    void waitFor(Preparations preparations) {
+        gate = preparations.get(leadershipName);
     }
 
     @Override
     public boolean isPreparing(WorkOwner leadership, long token) {
-        return preparing.test(leadership, token);
+        WorkGate known = gate;
+        return known != null && !leadership.equals(WorkOwner.NONE) && known.isClosed(token, false);
     }
 
     @Override
@@ -49,6 +57,18 @@ final class MethodScope implements JobScope {
     @Override
     public String leadershipName() {
         return leadershipName;
+    }
+
+    @Override
+    public long lastTimeUnderOtherName(String schedule, long afterToken) {
+        return records.records().keySet().stream()
+                .filter(name -> KeyNames.keyOf(name) == null && !isDeclared.test(name))
+                .flatMap(name -> records.outline(name).runs().stream())
+                .filter(run -> run.id().token() > afterToken
+                        && run.claim().isScheduled()
+                        && run.claim().schedule().equals(schedule))
+                .mapToLong(run -> run.claim().scheduledAt())
+                .reduce(Schedule.LONG_AGO, Math::max);
     }
 
     @Override

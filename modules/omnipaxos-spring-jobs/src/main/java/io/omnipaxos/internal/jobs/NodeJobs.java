@@ -30,9 +30,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +61,7 @@ public final class NodeJobs implements AutoCloseable {
     private final JobTicker ticker;
     private final KeyedJobRegistry keyed;
     private final BulkReruns reruns;
-    private final SortedMap<String, Job> jobs = new ConcurrentSkipListMap<>();
+    private final NavigableMap<String, Job> jobs = new ConcurrentSkipListMap<>();
     private final List<Consumer<String>> listeners = new ArrayList<>();
     private final Map<String, RequestCheck> requestChecks = new ConcurrentHashMap<>();
 
@@ -149,11 +149,11 @@ public final class NodeJobs implements AutoCloseable {
         }
     }
 
-    /** Lets the runs of a job wait for the elected callbacks of its bean. */
-    public void setBean(String name, Object bean, Preparations preparations) {
+    /** Lets the runs of a job wait for the elected callbacks of its leadership. */
+    public void waitFor(String name, Preparations preparations) {
         Job job = jobs.get(name);
         if (job != null && job.scope() instanceof MethodScope scope) {
-            scope.setBean(bean, preparations);
+            scope.waitFor(preparations);
         }
     }
 
@@ -162,7 +162,7 @@ public final class NodeJobs implements AutoCloseable {
     }
 
     private Job declare(JobOptions options, Clock jobClock) {
-        MethodScope scope = new MethodScope(options.leadership(), environment.records());
+        MethodScope scope = new MethodScope(options.leadership(), environment.records(), jobs::containsKey);
         Job job = new Job(
                 options.name(),
                 options.policy(environment.gracePeriod()),

@@ -18,7 +18,6 @@ import io.omnipaxos.spring.guard.LeaderOnlyRules;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.lang.reflect.Method;
 import java.time.Clock;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -61,9 +60,6 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
 
     /** Whether each job has an expression that is switched off.  */
     private final Map<JobOptions, Boolean> unreported = new ConcurrentHashMap<>();
-
-    /** When the timers of each job were cancelled, until they are started again. */
-    private final Map<String, Instant> stoppedAt = new ConcurrentHashMap<>();
 
     private @Nullable BeanFactory beanFactory;
 
@@ -129,12 +125,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     @Override
     public void postProcessBeforeDestruction(Object bean, String name) {
         super.postProcessBeforeDestruction(bean, name);
-        owners.forEach((job, owner) -> {
-            if (owner.bean() == bean) {
-                owners.remove(job);
-                stoppedAt.put(job, clock().instant());
-            }
-        });
+        owners.values().removeIf(owner -> owner.bean() == bean);
         owners.replaceAll(
                 (job, owner) -> owner.hasTarget(bean) ? new Owner(owner.bean(), owner.method(), true) : owner);
     }
@@ -150,23 +141,13 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                         method,
                         zone(scheduled),
                         CallFollower.follow(method, bean),
-                        declared.preventsOverlap());
+                        declared.annotation().preventOverlap(),
+                        declared.annotation().otherwise() == LeaderOnly.Otherwise.SKIP);
         registrar.declare(declarer, () -> super.processScheduled(scheduled, method, bean));
         if (options != null) {
-            warnIfRestarted(options.name());
+
             unreported.put(options, declared.isPartlyOff(resolver));
             reportSwitches();
-        }
-    }
-
-    /** A refresh of the bean also restarts its timers, but immediately. */
-    private void warnIfRestarted(String job) {
-        Instant stopped = stoppedAt.remove(job);
-        if (stopped != null && stopped.plusSeconds(2).isBefore(clock().instant())) {
-            logger.warn(
-                    "The timers of the job " + job
-                            + " were stopped and started on this node. Times that were due meanwhile run"
-                            + " now or are reported as missed. To skip them, use ScheduledJobs.pause and resume, which apply to all nodes");
         }
     }
 
@@ -201,7 +182,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         return adoption;
     }
 
-    /** Spring registers no task for the expression {@code -}, so the jobs learn of that, and of their beans, once there is a scheduler. */
+    /** Spring registers no task for the expression {@code -}, so the jobs learn of that, and of their callbacks, once there is a scheduler. */
     private void reportSwitches() {
         if (registrar.getScheduler() == null || unreported.isEmpty()) {
             return;
@@ -213,8 +194,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         Optional.ofNullable(ContextJobs.in(beans))
                 .ifPresent(jobs -> switches.forEach((options, off) -> {
                     jobs.setSwitchedOff(options, off, clock);
-                    Optional.ofNullable(owners.get(options.name()))
-                            .ifPresent(owner -> jobs.setBean(options.name(), owner.bean(), Preparations.of(beans)));
+                    jobs.waitFor(options.name(), Preparations.of(beans));
                     if (!options.leadership().isEmpty()) {
                         beans.getBeanProvider(Coordinator.class)
                                 .ifAvailable(names ->
@@ -272,16 +252,11 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                     AdoptionSettings.hasSchedulerLock(method),
                     null);
         }
-        if (!hasStatedName && annotation.waitForUnfinished()) {
-            throw fault(
-                    method + " has waitForUnfinished, but its runs are not recorded for a second instance of the bean '"
-                            + owner + "'.",
-                    "Move the method to a singleton bean that serves all instances.");
-        }
         if (!hasStatedName) {
-            logger.warn("Runs of " + method + " are not recorded for a second instance of the bean '" + owner
-                    + "', so a failover can lose them. Move the method to a singleton bean that serves all instances");
-            return null;
+            throw fault(
+                    "The runs of " + method + " cannot be recorded for a second instance of the bean '" + owner
+                            + "', so a failover could lose them.",
+                    "Move the method to a singleton bean that serves all instances.");
         }
         throw fault(
                 "The job name '" + name + "' is used by " + first.method() + " and by " + method + " of the bean '"

@@ -14,7 +14,6 @@ import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.jobs.runtime.JobEvents;
 import io.omnipaxos.internal.jobs.runtime.JobThread;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
-import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
@@ -30,9 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -45,7 +42,6 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
 
     private final NodeJobs jobs;
     private final JobEnvironment environment;
-    private final Set<String> requestedInTransaction = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable JobEventPublisher publisher;
 
@@ -177,7 +173,10 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
 
     /**
      * Asks the job's leader for one run, which starts once the job is idle, even if it is paused. Requests that arrive before it
-     * starts are merged. The request is not part of the caller's transaction. A keyed job as a whole lists its keys instead.
+     * starts are merged. A keyed job as a whole lists its keys instead.
+     *
+     * <p>Within a writing transaction, the request follows the commit, so that the run sees the changes, and a rollback discards it. The
+     * result is then complete at once, and a failure of the request is logged.
      *
      * <p>The run's scheduled time is the time of its start, or a few milliseconds later if another run could have that
      * time.
@@ -187,7 +186,24 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
      *     {@link io.omnipaxos.node.AppendException}
      */
     public CompletableFuture<Void> requestRun(String name) {
-        CurrentTransaction.beforeCommit(() -> warnOfRequestInTransaction(name));
+        boolean deferred = CurrentTransaction.mayCommit()
+                && jobs.exists(name)
+                && CurrentTransaction.afterCompletion(committed -> {
+                    if (committed) {
+                        CompletableFuture<Void> unused = request(name).whenComplete((requested, failure) -> {
+                            if (failure != null) {
+                                LOGGER.error(
+                                        "The job {} could not be asked to run after the commit",
+                                        KeyText.printable(name),
+                                        failure);
+                            }
+                        });
+                    }
+                });
+        return deferred ? CompletableFuture.completedFuture(null) : request(name);
+    }
+
+    private CompletableFuture<Void> request(String name) {
         return jobs.request(
                 name,
                 false,
@@ -195,15 +211,6 @@ public final class ScheduledJobs implements ApplicationEventPublisherAware, Auto
                         name,
                         new JobCommand.RequestRun(jobs.clock().millis()),
                         jobs.keyedJob(name).isPresent() ? "asked to list its keys" : "asked to run"));
-    }
-
-    private void warnOfRequestInTransaction(String name) {
-        if (jobs.exists(name) && requestedInTransaction.add(KeyNames.jobOf(name))) {
-            LOGGER.warn(
-                    "A run of the job {} was requested inside a transaction, so it can start before the commit and miss the changes."
-                            + " Request it after the commit, for example in a @TransactionalEventListener",
-                    KeyText.printable(name));
-        }
     }
 
     /**

@@ -357,8 +357,25 @@ final class JobLedger {
                                 || adopt.now() >= claimed.claim.startedAt() + timeout,
                         "the successor has not waited for a run",
                         claimed.claim);
+                time.check(
+                        !mayBePaused(claimed, node) || adopt.now() >= claimed.claim.startedAt() + 45_000,
+                        "the successor has not waited for a paused node",
+                        claimed.claim);
             }
         }
+    }
+
+    private boolean mayBePaused(Claimed claimed, WorldNode successor) {
+        return claimed.node != successor
+                && claimed.node.frozen.isOn()
+                && !claimed.node.dead
+                && claimed.call != null
+                && claimed.cancelledAt == NEVER
+                && timeout == 0
+                && !overlaps
+                && !lockedElsewhere
+                && !changes.since(claimed.at)
+                && !world.wrongClocks;
     }
 
     /**

@@ -35,7 +35,11 @@ enum JobMutation {
     FAILURE_WITHOUT_A_LEASE_IS_FINAL(7, "JobRuns", "isUndisturbed(run) ?", "true ?"),
     TIMEOUT_IS_LATE(5, "JobTimeouts", ".compareTo(timeout) >= 0", ".compareTo(timeout.multipliedBy(2)) >= 0"),
     SUCCESSOR_DOES_NOT_WAIT_FOR_A_SILENT_NODE(
-            32, "UnfinishedRuns", "policy.waitForUnfinished() && now < deadline(run)", "false"),
+            32,
+            "UnfinishedRuns",
+            "(policy.waitForUnfinished() && now < deadline(run)) || ",
+            "!policy.waitForUnfinished() && "),
+    SUCCESSOR_DOES_NOT_WAIT_FOR_A_PAUSED_NODE(23, "UnfinishedRuns", " || mayBePaused(run, now)", ""),
     NO_SIGNS_OF_LIFE(52, "UnfinishedRuns", "step.emit(new Effect.Announce(JobCommand.Start.signOfLife(run)));", ""),
     LOWER_TOKEN_ADOPTS(28, "JobAdoption", "return needsHigherToken(record) || ", "return "),
     FAILOVER_IS_NO_GAP(0, "JobLeadership", "if (begins || (admitting && !watched)) {", "if (false) {"),
@@ -50,7 +54,7 @@ enum JobMutation {
     DORMANT_KEY_FORGETS_ITS_SEQUENCE(3, "JobWriter", "past.sequence = sequence;", ""),
     PAUSE_OF_THE_PROCESS_IS_NO_GAP(54, "JobLeadership", "gapEnd = clockGap.end();", ""),
     CANCELLATION_DOES_NOT_END_A_WAIT(104, "UnfinishedRuns", "|| run.cancelRequested()", ""),
-    OUTAGE_COUNTS_AS_SILENCE(116, "UnfinishedRuns", "available ? silentIntervals + 1 : 0", "silentIntervals + 1"),
+    OUTAGE_COUNTS_AS_SILENCE(76, "UnfinishedRuns", "available ? silentIntervals + 1 : 0", "silentIntervals + 1"),
     FAILURE_IN_AN_OUTAGE_IS_NOT_RERUN(214, "JobRuns", " && !rerunInterrupted", ""),
     DORMANT_KEY_FORGETS_ITS_LAST_RUN(59, "JobTimer", "past.scheduledUntil = scheduledUntil;", ""),
     OVERDUE_WITHOUT_A_LEADER_IS_SILENT(

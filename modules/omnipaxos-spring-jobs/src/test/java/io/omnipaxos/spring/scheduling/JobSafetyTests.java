@@ -88,7 +88,7 @@ class JobSafetyTests {
         cluster.elect(crashing);
         cluster.pass("40s");
         cluster.elect(cluster.node().options(JOB, false, true).cron(MINUTELY));
-        cluster.pass("1s");
+        cluster.pass("46s");
 
         rerun("00:01:00").join();
         cluster.pass("1s");

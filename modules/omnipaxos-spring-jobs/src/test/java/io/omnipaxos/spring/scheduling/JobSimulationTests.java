@@ -644,7 +644,7 @@ class JobSimulationTests {
             failOver("1s");
         };
 
-        cluster.pass("1m");
+        cluster.pass("2m");
 
         assertThat(claimed).containsExactly((long) jobs, 1L);
         // The run that was in progress is repeated.
@@ -736,7 +736,8 @@ class JobSimulationTests {
         }
         nodes.forEach(cluster::crash);
         cluster.elect(cluster.node().clock(Duration.ofSeconds(4)).cron("*/2 * * * * *"));
-        cluster.pass("5s");
+        // The last leader waits for an unreported run.
+        cluster.pass("55s");
 
         Totals totals = cluster.record().totals();
         long times = Duration.between(Instant.parse("2027-01-01T00:00:00Z"), cluster.now.plusSeconds(4))

@@ -149,6 +149,23 @@ class JobTimingTests {
         assertThat(passed()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"'0 * * * * *', 1", "'0 * * * * ?', 2"})
+    void aTimeThatHasRunUnderAnotherNameOfTheJobIsSkipped(String otherSchedule, int runs) {
+        SimulatedNode renamed = cluster.node().options(JOB, false, false).cron("0 * * * * *");
+        SimulatedNode former = cluster.node().options("former", false, false).cron(otherSchedule);
+        cluster.elect(renamed);
+        cluster.pass("1s");
+        cluster.elect(former);
+        cluster.pass("35s");
+
+        cluster.elect(renamed);
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).hasSize(runs).containsOnly("00:01:00");
+        assertThat(cluster.record().totals().skipped()).isEqualTo(2 - runs);
+    }
+
     @Test
     void aHungRerunDoesNotStopAnOverlappingJob() {
         start(node -> concurrent(node.options(JOB, false, true), true, "24h"));
@@ -628,8 +645,8 @@ class JobTimingTests {
             SimulatedNode last = withBoth(cluster.node().clock(Duration.ofSeconds(4)));
             cluster.elect(last);
             last.jobs.resume(JOB).join();
-            // Long enough to work off the times of a whole grace period.
-            cluster.pass(cluster.gracePeriod);
+            // Long enough to wait for an unreported run, and to work off the times of a whole grace period.
+            cluster.pass(cluster.gracePeriod.plusSeconds(45));
             remember();
 
             List<Long> times = LongStream.rangeClosed(begin + 1, cluster.now.getEpochSecond() + 4)

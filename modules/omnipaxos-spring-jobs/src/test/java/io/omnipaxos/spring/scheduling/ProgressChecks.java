@@ -21,6 +21,8 @@ final class ProgressChecks {
     private static final Set<JobProblem.Reason> DELAYS =
             EnumSet.range(JobProblem.Reason.NO_LEADER, JobProblem.Reason.ABANDONED_RUNS);
 
+    private static final long SILENCE = 45_000;
+
     private final JobWorld world;
     private final Timeline time;
     private final JobLedger job;
@@ -35,6 +37,7 @@ final class ProgressChecks {
     private final Periods onTime;
     private final Periods overdue;
     private long token;
+    private long lastSignOfLife = Long.MIN_VALUE;
 
     ProgressChecks(JobWorld world, JobLedger job) {
         this.world = world;
@@ -56,8 +59,16 @@ final class ProgressChecks {
             token = holder.assigned;
         }
         served.set(holder != null);
+        if (job.runs.atWork().stream().anyMatch(call -> call.token != token)) {
+            lastSignOfLife = time.now;
+        }
+        // The node of an unreported run may be paused.
+        boolean awaitsSilentNode = (!served.hasLasted(SILENCE) || lastSignOfLife > time.now - SILENCE)
+                && job.open().stream()
+                        .anyMatch(claimed -> claimed.id.token() != token && claimed.cancelledAt > time.now - 1000);
         // Signs of life do not expire during an outage.
-        if ((world.outages.isOn() && job.hasWaitedSince(time.now))
+        if (awaitsSilentNode
+                || (world.outages.isOn() && job.hasWaitedSince(time.now))
                 || job.runs.atWork().stream()
                         .anyMatch(call ->
                                 (call.token != token || call.token != call.lease.assigned) && !call.isAbandoned())) {

@@ -254,8 +254,9 @@ final class RandomJobScenario {
         StringBuilder text = new StringBuilder();
         for (int i = 0, count = keyed ? (burst ? 20 : 3) : (int) time.oneOf(1, 1, 2); i < count; i++) {
             JobLedger job = new JobLedger(world, keyed ? JobWorld.KEYED + "/key" + i : "job" + i);
-            long[] durations =
-                    profiles[returning ? profiles.length - 1 : time.random.nextInt(burst ? 3 : profiles.length)];
+            long[] durations = returning
+                    ? new long[] {20, 90_000, 135_000}
+                    : profiles[time.random.nextInt(burst ? 3 : profiles.length)];
             job.durations = () -> healed || shortRuns ? 20 : time.oneOf(durations);
             job.cadences = keyed ? List.of(burst ? cron(30) : keyCadence()) : cadences();
             job.timeout = timeout;
@@ -482,8 +483,8 @@ final class RandomJobScenario {
     /** The successor's runs are short, so that only the former leader's run holds it back. */
     private void returnBeforeOutage() {
         shortRuns = true;
-        cutOff(victim(), 8000);
-        time.pass(20_000);
+        cutOff(victim(), 53_000);
+        time.pass(65_000);
         outage();
         time.pass(10_000);
         shortRuns = false;

@@ -7,20 +7,14 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("component")
 class RunRequestTests {
-
-    private static final String WARNING = "was requested inside a transaction";
 
     private final TransactionTemplate transactions =
             new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
@@ -34,15 +28,30 @@ class RunRequestTests {
     }
 
     @Test
-    void aRequestBeforeTheCommitWarnsOnce(CapturedOutput output) {
-        transactions.executeWithoutResult(status -> requestRun());
-        transactions.executeWithoutResult(status -> requestRun());
+    void aRequestInATransactionFollowsItsCommit() {
+        transactions.executeWithoutResult(status -> {
+            requestRun();
+            cluster.pass("1s");
+            assertThat(cluster.starts()).isEmpty();
+        });
+        cluster.pass("1s");
 
-        assertThat(output).containsOnlyOnce(WARNING).contains("@TransactionalEventListener");
+        assertThat(cluster.starts()).hasSize(1);
     }
 
     @Test
-    void aRequestAfterTheCommitOrWithoutATransactionIsSilent(CapturedOutput output) {
+    void aRollbackDiscardsTheRequest() {
+        transactions.executeWithoutResult(status -> {
+            requestRun();
+            status.setRollbackOnly();
+        });
+        cluster.pass("1s");
+
+        assertThat(cluster.starts()).isEmpty();
+    }
+
+    @Test
+    void aRequestAfterTheCommitOrWithoutATransactionIsMade() {
         requestRun();
         transactions.executeWithoutResult(
                 status -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -54,7 +63,6 @@ class RunRequestTests {
         cluster.pass("1s");
 
         assertThat(cluster.starts()).hasSize(1);
-        assertThat(output).doesNotContain(WARNING);
     }
 
     private void requestRun() {

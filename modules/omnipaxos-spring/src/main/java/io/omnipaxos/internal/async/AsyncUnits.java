@@ -61,12 +61,6 @@ public final class AsyncUnits {
         return CURRENT.bind(new AsyncUnits(units, cancelled, coroutine, false, null));
     }
 
-    /** Returns the units of the task for which the calling thread works, whether or not that is a blocking one. */
-    public static @Nullable WorkUnits ofAnyTask() {
-        AsyncUnits task = CURRENT.get();
-        return task == null ? WorkUnits.current() : task.units;
-    }
-
     /** Returns null outside a suspending or reactive task. */
     public static @Nullable AsyncUnits current() {
         return CURRENT.get();

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.reflection.ListenerMethods;
+import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
@@ -31,6 +32,7 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -75,9 +77,7 @@ public record CandidateMethod(Class<?> type, Method method, MergedAnnotations an
                 case BY_EITHER -> Otherwise.AUTO;
             };
         }
-        return isSkippable() && (isScheduled() || isRunner() || isQuartzJob() || isPolled())
-                ? Otherwise.SKIP
-                : Otherwise.REJECT;
+        return isSkippable() && (isRunner() || isQuartzJob() || isPolled()) ? Otherwise.SKIP : Otherwise.REJECT;
     }
 
     /** Whether the node itself begins a call, with nobody who could be told to ask again. */
@@ -105,9 +105,23 @@ public record CandidateMethod(Class<?> type, Method method, MergedAnnotations an
         return TimerCalls.isScheduled(method);
     }
 
-    /** Whether timers are all that calls it on every node. */
-    boolean isOnlyScheduled() {
-        return isScheduled() && !isListener() && !isPolled();
+    /** Whether it is scheduled and must not overlap itself, and has no lock that decides this. */
+    boolean takesTurns() {
+        return isScheduled()
+                && ScheduledMethod.of(type, method).annotation().preventOverlap()
+                && !Modifier.isSynchronized(method.getModifiers())
+                && !is(Exclusive.class)
+                && !annotations.isPresent(ExclusiveRefusal.SCHEDULER_LOCK);
+    }
+
+    /** Whether it listens to events of one node, and its exception does not reach the publisher. */
+    boolean isDetachedListener() {
+        boolean afterCommit = annotations
+                .get("org.springframework.transaction.event.TransactionalEventListener")
+                .getValue("phase")
+                .filter(phase -> !phase.toString().equals("BEFORE_COMMIT"))
+                .isPresent();
+        return isListener() && (afterCommit || is(Async.class)) && raised() == Raised.BY_ONE_NODE;
     }
 
     boolean isRunner() {

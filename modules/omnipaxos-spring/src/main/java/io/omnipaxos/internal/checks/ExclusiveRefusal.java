@@ -21,7 +21,7 @@ import org.springframework.util.StringValueResolver;
 /** Finds exclusive methods that would run without their lock, or on each node for the same cron time. */
 public final class ExclusiveRefusal {
 
-    private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
+    static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
     private ExclusiveRefusal() {}
 

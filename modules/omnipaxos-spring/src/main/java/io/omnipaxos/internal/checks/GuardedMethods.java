@@ -4,12 +4,16 @@ import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.guard.CallFencing;
 import io.omnipaxos.internal.reflection.KotlinNames;
 import io.omnipaxos.spring.Exclusive;
+import io.omnipaxos.spring.LeaderElectedEvent;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.LeaderRevokedEvent;
+import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.WhileLeader;
 import io.omnipaxos.spring.names.LeadershipNames;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -85,26 +89,25 @@ public final class GuardedMethods {
                     && isOutOfSight
                     && candidate.isCalledByAnnotation()
                     && !candidate.isToldOfRevocation()) {
-                warnings.add(candidate.description()
-                        + " runs on every node: @LeaderOnly on its class covers only methods that are public or visible in the"
-                        + " package. Put @LeaderOnly on the method, or change its visibility");
+                faults.add(new StartupFault(
+                        candidate.description()
+                                + " would run on every node: @LeaderOnly on its class covers only methods that are public"
+                                + " or visible in the package",
+                        "Make the method public. If it must run on every node, move it to another class."));
             }
             return;
         }
         String name = nameOf(candidate, isOfType);
         if (name.isEmpty() && candidate.listensOnlyTo(LeaderRevokedEvent.class)) {
-            warnings.add(candidate.description()
-                    + " never runs: it is notified of the end of leadership, when this node no longer leads."
-                    + " Remove @LeaderOnly from it");
-        }
-        if (otherwise.get() == Otherwise.AUTO && candidate.listensOnlyToStartup()) {
-            warnings.add(candidate.description()
-                    + " usually does not run at the startups of a rolling update, because each node starts as a follower. Use @RunOnce instead,"
-                    + " with an id for each version, or @OnLeaderElected for work that each new leader may repeat. If this is intended,"
-                    + " state otherwise = SKIP");
+            faults.add(new StartupFault(
+                    "@LeaderOnly method " + candidate.description()
+                            + " would never run: it is notified when this node no longer leads",
+                    "Replace both annotations with @OnLeaderRevoked."));
         }
         Otherwise resolved = resolve(candidate, otherwise.get(), ofMethod.isPresent());
-        Refusal.of(candidate, resolved).ifPresent(faults::add);
+        Refusal.of(candidate, resolved)
+                .or(() -> otherwise.get() == Otherwise.AUTO ? Refusal.unnoticed(candidate) : Optional.empty())
+                .ifPresent(faults::add);
         methods.put(
                 candidate.method(),
                 new LeaderOnlyMethod(
@@ -112,9 +115,7 @@ public final class GuardedMethods {
                         resolved,
                         candidate.isBegunByNode(),
                         candidate.isScheduled(),
-                        candidate.isRunner(),
-                        candidate.isMvcHandler() || candidate.isMessageListener() || candidate.isQuartzJob(),
-                        otherwise.get() == Otherwise.AUTO && candidate.isOnlyScheduled(),
+                        candidate.takesTurns(),
                         candidate.execution()));
     }
 
@@ -268,12 +269,58 @@ public final class GuardedMethods {
         return methods.keySet().stream().anyMatch(method -> new CandidateMethod(type, method).isMessageListener());
     }
 
-    /** See {@link SelfCalls#of}; not for proxies, whose methods have no code of the application. */
-    public Map<String, String> leaderOnlySelfCalls() {
-        Set<String> guarded = methods.keySet().stream().map(SelfCalls::key).collect(Collectors.toSet());
-        return guarded.isEmpty() || type.isInterface() || Proxy.isProxyClass(type)
-                ? Map.of()
-                : SelfCalls.of(type, guarded::contains);
+    /** Returns the calls of leader-only methods that bypass the proxy, unless they come from work of the same leadership. */
+    public List<StartupFault> leaderOnlySelfCalls() {
+        List<StartupFault> found = new ArrayList<>();
+        if (type.isInterface() || Proxy.isProxyClass(type)) {
+            return found;
+        }
+        methods.keySet().stream()
+                .collect(Collectors.groupingBy(this::name, Collectors.mapping(SelfCalls::key, Collectors.toSet())))
+                .forEach((name, guarded) -> SelfCalls.of(type, guarded::contains, RunOnceRefusal.calledBySpring(type))
+                        .forEach((caller, called) -> {
+                            if (!isCallback(caller, name, List.of(OnLeaderElected.class, WhileLeader.class))) {
+                                found.add(
+                                        new StartupFault(
+                                                "@LeaderOnly method " + type.getName() + "." + called
+                                                        + "() is called by " + caller
+                                                        + "() of its own object, which bypasses the proxy, so it would run on every node",
+                                                "Call " + called
+                                                        + "() through another bean, or put the same @LeaderOnly on "
+                                                        + caller + "(). If that"
+                                                        + " is intended, move the work to a private method, and call it from both."));
+                            }
+                        }));
+        return found.isEmpty() ? jobSelfCalls() : found;
+    }
+
+    /** Only an elected callback cannot overlap a run. */
+    private List<StartupFault> jobSelfCalls() {
+        List<StartupFault> found = new ArrayList<>();
+        methods.forEach((job, guarded) -> {
+            if (guarded.takesTurns()) {
+                SelfCalls.of(type, SelfCalls.key(job)::equals).keySet().stream()
+                        .filter(caller -> !isCallback(caller, guarded.name(), List.of(OnLeaderElected.class)))
+                        .forEach(caller -> found.add(new StartupFault(
+                                "The job " + type.getName() + "." + job.getName() + "() is called by " + caller
+                                        + "() of its own object, which bypasses the proxy, so the call could overlap a run",
+                                "Call it through another bean, or use ScheduledJobs.requestRun. If it may overlap itself, write"
+                                        + " @LeaderOnly(preventOverlap = false) on it.")));
+            }
+        });
+        return found;
+    }
+
+    /** Whether a method has one of the annotations for a leadership, or listens to its election. */
+    private boolean isCallback(String methodName, String leadership, List<Class<? extends Annotation>> kinds) {
+        return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(
+                        type, method -> method.getName().equals(methodName)))
+                .map(method -> new CandidateMethod(type, method))
+                .anyMatch(caller -> (leadership.isEmpty() && caller.listensOnlyTo(LeaderElectedEvent.class))
+                        || kinds.stream()
+                                .map(caller.annotations()::get)
+                                .anyMatch(on ->
+                                        on.isPresent() && on.getString("name").equals(leadership)));
     }
 
     /** What works, but hardly as it was meant. */

@@ -12,18 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param otherwise {@link Otherwise#AUTO} where it depends on the event that is the argument
  * @param begunByNode whether the node itself begins calls of it, so that nobody asks again when there is a leader
  * @param scheduled whether it does so at certain times
- * @param runner whether it does so once, when the application has started
- * @param handler whether it handles requests or messages, or is a Quartz job
- * @param skippedForTimers whether a skip was only derived from its timers, so that no other caller expects it
+ * @param takesTurns whether it is scheduled, and a call waits for the previous one
  */
 public record LeaderOnlyMethod(
         String name,
         Otherwise otherwise,
         boolean begunByNode,
         boolean scheduled,
-        boolean runner,
-        boolean handler,
-        boolean skippedForTimers,
+        boolean takesTurns,
         Execution execution) {
 
     /** Returns what happens to a call with these arguments on a follower, never {@link Otherwise#AUTO}. */

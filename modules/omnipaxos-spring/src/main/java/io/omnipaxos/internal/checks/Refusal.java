@@ -49,6 +49,15 @@ public final class Refusal {
                         + ", or hand the work to " + guard.alternative + ".");
     }
 
+    /** Each node of a rolling update starts as a follower. */
+    public static StartupFault atStartup(String method) {
+        return new StartupFault(
+                "@LeaderOnly method " + method
+                        + " runs only at startup, so a rolling update would skip it on every node",
+                "Replace @LeaderOnly with @RunOnce, and put the application's version into its id, or with @OnLeaderElected for work that"
+                        + " each new leader may repeat. If the work may be skipped, write @LeaderOnly(otherwise = SKIP).");
+    }
+
     static StartupFault droppedName(CandidateMethod candidate, String ofClass) {
         return new StartupFault(
                 "@LeaderOnly method " + candidate.description() + " has no name, but its class has the name \""
@@ -103,6 +112,20 @@ public final class Refusal {
                     "Remove @LeaderOnly from it.");
         }
         return Optional.empty();
+    }
+
+    /** Calls whose refusal nobody would notice, unless the application has stated what it wants. */
+    static Optional<StartupFault> unnoticed(CandidateMethod candidate) {
+        if (candidate.listensOnlyToStartup() || candidate.isRunner()) {
+            return Optional.of(atStartup(candidate.description()));
+        }
+        return candidate.isDetachedListener()
+                ? new Refusal(Guard.LEADER_ONLY, candidate)
+                        .fault(
+                                "listens after the commit or asynchronously, so an event on a follower would be lost behind a success",
+                                "Remove @LeaderOnly, or store the task in a table that a leader-only job reads. If only leader-only work"
+                                        + " publishes the event, write @LeaderOnly(otherwise = REJECT).")
+                : Optional.empty();
     }
 
     private Optional<StartupFault> missingLibrary() {

@@ -21,8 +21,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
@@ -33,8 +31,6 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** Finds the {@link WhileLeader} declarations that cannot work. */
 public final class TaskChecks {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(WhileLeader.class);
 
     private static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
             "org.springframework.transaction.TransactionManager", TaskChecks.class.getClassLoader());
@@ -76,10 +72,10 @@ public final class TaskChecks {
         }
         if (transactions != null
                 && !transactions.all(task.type(), task.method()).isEmpty()) {
-            LOGGER.warn(
-                    "The @WhileLeader method {} has transaction advice, so its writes do not commit while it runs. Exclude it from that advice. {}",
-                    task.description(),
-                    OWN_TRANSACTIONS);
+            return fault(
+                    task,
+                    "has transaction advice, so its writes would not commit while it runs",
+                    "Exclude it from that advice. " + OWN_TRANSACTIONS);
         }
         if (isAsync(task)) {
             return fault(
@@ -124,22 +120,18 @@ public final class TaskChecks {
         return !task.execution().isStream() && !List.of(void.class, Void.class).contains(method.getReturnType());
     }
 
-    /** A fenced task would silently write without its fence. */
     private Optional<StartupFault> selfInvocationFault(CandidateMethod task) {
         Set<String> transactional = methods(task.type(), this::isTransactional).stream()
                 .map(SelfCalls::key)
                 .collect(Collectors.toSet());
         String called = SelfCalls.from(task.type(), task.method(), transactional::contains);
-        if (called == null) {
-            return Optional.empty();
-        }
-        String cause = "calls the @Transactional method " + called
-                + "() of its own object. This self-invocation bypasses the proxy, and begins no transaction";
-        if (task.annotations().get(WhileLeader.class).getBoolean("fenced")) {
-            return fault(task, cause, OWN_TRANSACTIONS);
-        }
-        LOGGER.warn("The @WhileLeader method {} {}. {}", task.description(), cause, OWN_TRANSACTIONS);
-        return Optional.empty();
+        return called == null
+                ? Optional.empty()
+                : fault(
+                        task,
+                        "calls the @Transactional method " + called
+                                + "() of its own object. This self-invocation bypasses the proxy, and begins no transaction",
+                        OWN_TRANSACTIONS);
     }
 
     private boolean isTransactional(CandidateMethod method) {

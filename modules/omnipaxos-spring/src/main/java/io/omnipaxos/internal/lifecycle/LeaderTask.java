@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +49,7 @@ public final class LeaderTask extends Supervisor {
 
     // guarded by this
     private boolean stuck;
-    private boolean warnedOfInterruptedStep;
+
     private @Nullable Invocation invocation;
     private @Nullable Attempt attempt;
     private boolean backingOff;
@@ -202,36 +201,9 @@ public final class LeaderTask extends Supervisor {
                             ? ""
                             : " with " + Escapes.printable(failure.toString()));
         }
-        if (failure != null && ended.units.wasInterruptedAfterUnit()) {
-            warnOfInterruptedStep(failure);
-        } else if (ended.units.hasHeldTransaction() && !warnedOfInterruptedStep) {
-            warnedOfInterruptedStep = true;
-            LOGGER.warn(
-                    "A handover stopped the workers of leader task {} before their next transaction. If a worker removes its message from"
-                            + " a queue before that transaction, the message can be lost. Put both steps into one @LeaderOnly method",
-                    id);
-        }
+
         ended.begun.complete(null);
         ended.endedOrStuck.complete(null);
-    }
-
-    private void warnOfInterruptedStep(Throwable failure) {
-        StackTraceElement[] stack =
-                NestedExceptionUtils.getMostSpecificCause(failure).getStackTrace();
-        // A sleep, or a wait for the next item of a queue, leaves nothing undone.
-        boolean idle = stack.length > 0
-                && (stack[0].getClassName().equals(Thread.class.getName())
-                        || (failure instanceof InterruptedException
-                                && stack[0].getClassName().startsWith(Lock.class.getPackageName())));
-        if (!idle && !warnedOfInterruptedStep) {
-            warnedOfInterruptedStep = true;
-            LOGGER.warn(
-                    "A handover interrupted leader task {} in the step after a unit of work. If that step completes the unit, as an"
-                            + " acknowledgement does, the successor repeats the work. Check Thread.currentThread().isInterrupted() before the task"
-                            + " takes a message, or put the unit and that step into one @LeaderOnly method. If the step is a cleanup, begin it"
-                            + " with Thread.interrupted()",
-                    id);
-        }
     }
 
     private void restartLater(@Nullable Throwable failure) {
@@ -292,12 +264,10 @@ public final class LeaderTask extends Supervisor {
         if (awaited) {
             if (cutShort) {
                 LOGGER.warn(
-                        "A handover interrupts leader task {} within a unit of work, which the successor may repeat. Put each round"
-                                + " of its loop into a @LeaderOnly method, which has nearly omnipaxos.handover.drain-timeout, whereas a transaction"
-                                + " has three seconds. Give the wait for new work a timeout, and check Thread.currentThread().isInterrupted()"
-                                + " before each call",
+                        "A handover interrupts leader task {} within a unit of work, which the successor may repeat. Give the wait for"
+                                + " new work a timeout, or raise omnipaxos.handover.drain-timeout",
                         id);
-            } else if (name.isEmpty() && !stopped.units.hasUnitEnded() && ++stopped.unitTicks == SLOW_UNIT_TICKS) {
+            } else if (name.isEmpty() && !stopped.units.wasInterrupted() && ++stopped.unitTicks == SLOW_UNIT_TICKS) {
                 LOGGER.warn(
                         "A unit of work of leader task {} has delayed a handover for five seconds, and no other work of the cluster's"
                                 + " leader starts meanwhile. Give the task its own leadership with @WhileLeader(name = ...), and give its"
@@ -327,14 +297,6 @@ public final class LeaderTask extends Supervisor {
     /** Returns whether the task is stuck, or may soon be reported as such. Does not take the monitor. */
     boolean isLate() {
         return late;
-    }
-
-    /** Completes once a task that is being stopped has finished its open unit of work, or was interrupted in it. */
-    public synchronized CompletableFuture<?> unitEnded() {
-        Attempt current = attempt;
-        return current == null || !current.stopped
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.anyOf(current.units.unitEnded(), current.endedOrStuck);
     }
 
     /** Completes once the last start or stop has taken effect, or the task is reported as stuck. */

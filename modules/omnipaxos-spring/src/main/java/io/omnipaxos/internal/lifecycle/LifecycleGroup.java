@@ -7,7 +7,6 @@ import io.omnipaxos.internal.tenure.CallbackStep.Kind;
 import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.Term;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
@@ -34,13 +33,13 @@ import org.springframework.core.annotation.Order;
 
 /**
  * The components of one leadership. They start in ascending order of their phases and stop in descending order; those of one
- * phase stop concurrently. In between they are supervised. The unnamed leadership calls the annotated methods, a named one the listener methods.
+ * phase stop concurrently. In between they are supervised.
  *
  * <p>Each phase waits up to 30 seconds for the one before it. On the leader, health treats a longer stop like a start
  * that keeps failing. A component that fails to start does not fail the application. A container that other code starts
  * on a follower stops again at its first message.
  */
-public final class LifecycleGroup extends Supervisor implements LeadershipListener, LibraryCallbacks {
+public final class LifecycleGroup extends Supervisor implements LibraryCallbacks {
 
     /** Half of the default revoke timeout, so that an interrupted start can stop before a handover gives up. */
     private static final Duration START_LIMIT = Duration.ofSeconds(5);
@@ -50,6 +49,7 @@ public final class LifecycleGroup extends Supervisor implements LeadershipListen
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
+    private final String name;
     private final Supplier<Leadership> leadership;
     private final BooleanSupplier contextRunning;
     private final Executor executor;
@@ -61,13 +61,15 @@ public final class LifecycleGroup extends Supervisor implements LeadershipListen
     /** Null while the members should not run. Written under {@link #changing}. */
     private volatile @Nullable Activation activation;
 
-    /** The token for which all members have had their first start. */
-    private volatile long startedToken;
+    /** Whether work may be using the members, which therefore stop only after it. */
+    private volatile boolean inUse;
 
-    private volatile boolean usedByWork;
     private volatile CompletableFuture<Void> stopping = CompletableFuture.completedFuture(null);
 
-    public LifecycleGroup(Supplier<Leadership> leadership, BooleanSupplier contextRunning, Executor executor) {
+    /** @param name empty for the cluster's leadership */
+    public LifecycleGroup(
+            String name, Supplier<Leadership> leadership, BooleanSupplier contextRunning, Executor executor) {
+        this.name = name;
         this.leadership = leadership;
         this.contextRunning = contextRunning;
         this.executor = executor;
@@ -79,25 +81,28 @@ public final class LifecycleGroup extends Supervisor implements LeadershipListen
 
     @Override
     public String leadershipName() {
-        return "";
+        return name;
     }
 
-    public boolean hasStarted(long token) {
-        return startedToken >= token;
+    @Override
+    public String toString() {
+        return "the listener containers and @LeaderLifecycle beans";
     }
 
     /** Returns the callbacks to register instead of the group's own, if leader-only work uses its members. */
-    public LibraryCallbacks usedByWork(String name) {
-        usedByWork = true;
-        return new UsedByWork(name);
+    public LibraryCallbacks usedByWork() {
+        return new UsedByWork();
     }
 
     public final class UsedByWork implements LibraryCallbacks {
 
-        private final String name;
-
-        UsedByWork(String name) {
-            this.name = name;
+        @Override
+        public @Nullable String failedBean() {
+            return problems()
+                    .filter(problem -> problem.kind() != ComponentProblem.Kind.STOPPED_COMPONENT)
+                    .map(ComponentProblem::description)
+                    .findFirst()
+                    .orElse(null);
         }
 
         @Override
@@ -108,17 +113,19 @@ public final class LifecycleGroup extends Supervisor implements LeadershipListen
         @OnLeaderElected
         void start(Tenure tenure) {
             elected(tenure);
+            CallbackQueue.continueWith(CallbackStep.internal(() -> inUse = true));
         }
 
         @OnLeaderRevoked(usedByWork = true)
         void stop() {
+            inUse = false;
             beginStop();
             awaitStop();
         }
 
         @Override
         public String toString() {
-            return "the @LeaderLifecycle beans with usedByWork";
+            return "the @LeaderLifecycle beans that work uses";
         }
     }
 
@@ -133,31 +140,24 @@ public final class LifecycleGroup extends Supervisor implements LeadershipListen
     }
 
     @OnLeaderElected
-    @Override
-    public void elected(Tenure tenure) {
+    void elected(Tenure tenure) {
         assign(CallbackQueue.currentTerm(), tenure.fencingToken());
         reconcile(CallbackQueue::continueWith);
-        CallbackQueue.continueWith(CallbackStep.internal(() -> startedToken = tenure.fencingToken()));
     }
 
     /** The members stop in the order of the revoked callbacks, unless an earlier callback delays those. */
     @Override
     protected void onSuspension(Term ending, Runnable action) {
         ending.onDelayedRevocation(() -> {
-            CompletableFuture<?> due = usedByWork ? ending.drained() : CompletableFuture.completedFuture(true);
-            CompletableFuture<Void> unused = due.thenRun(action);
+            if (!inUse) {
+                action.run();
+            }
         });
     }
 
     @Override
     protected void startWork() {
         executor.execute(this::reconcile);
-    }
-
-    @Override
-    public void revoked(Tenure tenure, String reason) {
-        beginStop();
-        awaitStop();
     }
 
     /** Does not block, so that a slow component does not delay the application's callbacks. */

@@ -31,9 +31,11 @@ public final class TaskThread extends Thread {
     public boolean isInterrupted() {
         WorkUnits units = equals(currentThread()) ? WorkUnits.current() : null;
         if (units != null
-                && units.awaitsCheck()
+                && (units.awaitsCheck() || units.wasInterrupted())
                 && CALLERS.getCallerClass().getProtectionDomain().equals(taskCode)) {
             units.check();
+            // A client may have swallowed the interrupt.
+            return units.wasInterrupted() || super.isInterrupted();
         }
         return super.isInterrupted();
     }

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.names;
 
+import io.omnipaxos.internal.tenure.LeadershipAdapter;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.WorkContext;
@@ -20,6 +21,11 @@ public record NamedWork(Supplier<OptionalLong> clusterToken, Supplier<Leadership
         return WorkContext.current().isEmpty() || clusterToken.get().isPresent()
                 ? Optional.empty()
                 : innermost(names.get());
+    }
+
+    /** As {@link #leadership()}, unless the library asks, which always means the cluster's leadership. */
+    public Optional<Leadership> askedByApplication() {
+        return LeadershipAdapter.isCalling() ? Optional.empty() : leadership();
     }
 
     /**

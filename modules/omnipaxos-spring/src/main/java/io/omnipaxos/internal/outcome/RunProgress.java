@@ -136,7 +136,11 @@ public final class RunProgress implements StopListener {
     }
 
     public synchronized RunFacts facts() {
-        return admissions.stream().anyMatch(AdmittedWork::wasThreadInterrupted) ? facts.and(Stop.INTERRUPTED) : facts;
+        return wasInterruptedByLeadership() ? facts.and(Stop.INTERRUPTED) : facts;
+    }
+
+    public boolean wasInterruptedByLeadership() {
+        return admissions.stream().anyMatch(AdmittedWork::wasThreadInterrupted);
     }
 
     /** Returns why the latest attempt is incomplete, even if the application has caught the exception. */

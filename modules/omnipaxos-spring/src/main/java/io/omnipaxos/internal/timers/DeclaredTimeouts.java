@@ -11,8 +11,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -21,8 +19,6 @@ import org.springframework.core.env.StandardEnvironment;
 
 /** Resolves the timeout of a job: that of its method, of its class, or the default property. Zero means none. */
 public final class DeclaredTimeouts {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(DeclaredTimeouts.class);
 
     private final ConfigurableBeanFactory beans;
     private final Environment environment;
@@ -48,7 +44,7 @@ public final class DeclaredTimeouts {
     }
 
     /**
-     * Returns the timeouts of a class that are invalid or can never apply, and warns of those that are turned off.
+     * Returns the timeouts of a class that are invalid or can never apply.
      *
      * @param methods its leader-only methods
      */
@@ -57,22 +53,16 @@ public final class DeclaredTimeouts {
         boolean hasJobs = false;
         for (Method method : methods) {
             ScheduledMethod scheduled = ScheduledMethod.of(type, method);
-            boolean isRecordedJob = !prototype && scheduled.isRepeated() && recordsRuns();
-            if (!isRecordedJob && scheduled.preventsOverlap()) {
-                faults.add(
-                        new StartupFault(
-                                name(type, method) + " has preventOverlap, but is not a job with run records",
-                                "The attribute applies to a repeated @Scheduled method of a singleton, unless omnipaxos.scheduling.record-runs is false. Otherwise use @Exclusive(otherwise = SKIP)."));
-            }
+
             if (!prototype && scheduled.isRepeated()) {
                 hasJobs = true;
                 try {
                     Duration timeout = of(type, method);
-                    warnIfIgnored(timeout, name(type, method));
-                    if (waits(type, method) && !recordsRuns()) {
+                    if ((waits(type, method) || !timeout.isZero()) && !recordsRuns()) {
                         faults.add(new StartupFault(
-                                name(type, method) + " has waitForUnfinished, which needs run records",
-                                "Remove omnipaxos.scheduling.record-runs=false, or the attribute."));
+                                name(type, method) + " has " + (waits(type, method) ? "waitForUnfinished" : "a timeout")
+                                        + ", which needs run records",
+                                "Remove omnipaxos.scheduling.record-runs=false, or that setting."));
                     } else if (timeout.isZero() && waits(type, method)) {
                         faults.add(
                                 new StartupFault(
@@ -96,14 +86,6 @@ public final class DeclaredTimeouts {
             faults.add(withoutJob(type.getName() + " has a timeout, but none of its methods is a job"));
         }
         return faults;
-    }
-
-    private void warnIfIgnored(Duration timeout, String method) {
-        if (!timeout.isZero() && !recordsRuns()) {
-            LOGGER.warn(
-                    "The timeout of {} has no effect, because omnipaxos.scheduling.record-runs is false. Remove that property",
-                    method);
-        }
     }
 
     private boolean recordsRuns() {

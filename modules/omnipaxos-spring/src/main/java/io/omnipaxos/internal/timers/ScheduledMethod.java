@@ -34,14 +34,6 @@ public record ScheduledMethod(Class<?> type, Method method, Set<Scheduled> sched
                 : Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class));
     }
 
-    /** The attribute of a class applies only to its scheduled methods. */
-    public boolean preventsOverlap() {
-        LeaderOnly own = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
-        return own != null
-                ? own.preventOverlap()
-                : !schedules.isEmpty() && annotation().preventOverlap();
-    }
-
     public boolean hasStatedName(StringValueResolver resolver) {
         return !resolve(annotation().job(), resolver).isEmpty();
     }

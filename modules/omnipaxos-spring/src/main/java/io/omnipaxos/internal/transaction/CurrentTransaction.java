@@ -1,11 +1,14 @@
 package io.omnipaxos.internal.transaction;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** The transaction of the calling thread. Safe to use in an application without Spring's transaction support. */
 public final class CurrentTransaction {
@@ -14,16 +17,26 @@ public final class CurrentTransaction {
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             CurrentTransaction.class.getClassLoader());
 
+    private static final String TEST_TRANSACTION = "org.springframework.test.context.transaction.TestTransaction";
+    private static final ClassLoader LOADER = CurrentTransaction.class.getClassLoader();
+    private static final @Nullable Method IS_TEST_ACTIVE = SUPPORTED && ClassUtils.isPresent(TEST_TRANSACTION, LOADER)
+            ? ClassUtils.getMethodIfAvailable(ClassUtils.resolveClassName(TEST_TRANSACTION, LOADER), "isActive")
+            : null;
+
     private CurrentTransaction() {}
 
     public static boolean isActive() {
         return SUPPORTED && TransactionSynchronizationManager.isActualTransactionActive();
     }
 
-    /** As {@link #isActive()}, and also with a propagation such as {@code SUPPORTS}, which keeps its connection too. */
-    public static boolean isInScope() {
-        return isActive()
-                || (SUPPORTED && TransactionSynchronizationManager.isSynchronizationActive() && hasResources());
+    /** Returns whether the thread's transaction belongs to a {@code @Transactional} test, which rolls it back. */
+    public static boolean isOfTest() {
+        return IS_TEST_ACTIVE != null && Boolean.TRUE.equals(ReflectionUtils.invokeMethod(IS_TEST_ACTIVE, null));
+    }
+
+    /** Returns whether the thread has a transaction that may commit changes. */
+    public static boolean mayCommit() {
+        return isActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly() && !isOfTest();
     }
 
     /** Returns whether the thread may hold a connection, as in a transaction or with an open entity manager. */

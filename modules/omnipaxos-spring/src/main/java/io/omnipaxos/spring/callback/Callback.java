@@ -4,6 +4,7 @@ import io.omnipaxos.internal.async.AwaitedCoroutine;
 import io.omnipaxos.internal.async.AwaitedPublisher;
 import io.omnipaxos.internal.async.Execution;
 import io.omnipaxos.internal.lifecycle.LibraryCallbacks;
+import io.omnipaxos.internal.lifecycle.LifecycleGroup;
 import io.omnipaxos.internal.reflection.ListenerMethods;
 import io.omnipaxos.internal.reflection.Proxies;
 import java.lang.reflect.InvocationTargetException;
@@ -23,6 +24,7 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param receiver the bean, or what is behind its proxy where the proxy does not have the method
  * @param name the unresolved {@code name} attribute
+ * @param affectsWork see {@link CallbackKind#affectsWork}
  */
 record Callback(
         CallbackKind kind,
@@ -31,7 +33,8 @@ record Callback(
         Method method,
         int order,
         String name,
-        boolean usedByWork) {
+        boolean usedByWork,
+        boolean affectsWork) {
 
     static Callback of(CallbackKind kind, String beanName, Object bean, Method method) {
         int order = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
@@ -46,9 +49,33 @@ record Callback(
                 && (!isPackagePrivate || isInPackageOf(method, bean));
         String name = bean instanceof LibraryCallbacks own ? own.leadershipName() : kind.nameOn(method);
         boolean usedByWork = kind.isUsedByWork(method);
+        boolean affectsWork = !(bean instanceof LifecycleGroup) && kind.affectsWork(method);
         return isOverridable && exposed.getDeclaringClass().isInstance(bean)
-                ? new Callback(kind, beanName, bean, accessible(exposed), order, name, usedByWork)
-                : new Callback(kind, beanName, Proxies.targetOf(bean), accessible(method), order, name, usedByWork);
+                ? new Callback(kind, beanName, bean, accessible(exposed), order, name, usedByWork, affectsWork)
+                : new Callback(
+                        kind,
+                        beanName,
+                        Proxies.targetOf(bean),
+                        accessible(method),
+                        order,
+                        name,
+                        usedByWork,
+                        affectsWork);
+    }
+
+    /** Whether it starts work, or a source of work, and so follows the elected callbacks. */
+    boolean startsWork() {
+        return kind == CallbackKind.TASK || (kind == CallbackKind.ELECTED && receiver instanceof LifecycleGroup);
+    }
+
+    /** Whether work waits for it. */
+    boolean preparesWork() {
+        return kind == CallbackKind.ELECTED && !startsWork();
+    }
+
+    /** Whether it must not be called while work is running. */
+    boolean excludesWork() {
+        return usedByWork || (preparesWork() && affectsWork);
     }
 
     /** A proxy is in the package of the class that it extends. */

@@ -49,6 +49,16 @@ enum CallbackKind {
         return (this == ELECTED || this == REVOKED) && on(method).getBoolean("usedByWork");
     }
 
+    boolean stopsWork(Method method) {
+        return this == REVOKED && on(method).getBoolean("stopsWork");
+    }
+
+    /** Returns whether a callback of this kind may open, close or stop something that belongs to the work. */
+    boolean affectsWork(Method method) {
+        return (this == ELECTED || this == REVOKED)
+                && (isUsedByWork(method) || stopsWork(method) || !LoggingCode.onlyLogs(method));
+    }
+
     private MergedAnnotation<?> on(Method method) {
         return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).get(annotation);
     }

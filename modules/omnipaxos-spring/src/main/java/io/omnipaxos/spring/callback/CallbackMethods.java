@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodIntrospector;
@@ -62,18 +63,22 @@ record CallbackMethods(Class<?> type, Map<Method, List<CallbackKind>> kinds) {
                         .missingLibrary(kindsOfMethod.get(0).annotationName() + " method " + type.getName() + "."
                                 + method.getName() + "()")
                         .ifPresent(faults::add);
+            } else if (Execution.of(type, method).isStream()) {
+                faults.add(
+                        new StartupFault(
+                                kindsOfMethod.get(0).annotationName() + " method " + type.getName() + "."
+                                        + method.getName() + "() returns a "
+                                        + method.getReturnType().getSimpleName() + ", to which nothing subscribes",
+                                "Return void and call block() on it, write a suspending function, or use @WhileLeader instead."));
             }
         });
         return faults;
     }
 
-    /** Returns the callbacks whose result nobody subscribes to. */
-    List<Method> unsubscribed() {
-        return kinds.entrySet().stream()
-                .filter(each -> !each.getValue().contains(CallbackKind.TASK))
-                .map(Map.Entry::getKey)
-                .filter(method -> Execution.of(type, method).isStream())
-                .toList();
+    /** Returns the methods of one kind. */
+    Stream<Method> methods(CallbackKind kind) {
+        return kinds.keySet().stream()
+                .filter(method -> kinds.getOrDefault(method, List.of()).contains(kind));
     }
 
     /** Declares the names of the callbacks, and returns what is wrong with them. */

@@ -9,9 +9,7 @@ import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.guard.TestOverrides;
 import io.omnipaxos.spring.names.LeadershipNames;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +89,8 @@ public final class CallbackPostProcessor
                         beanFactory().getBeanProvider(OverdueCallbacks.class, false).stream()
                                 .findFirst()
                                 .orElseGet(OverdueCallbacks::new),
-                        Preparations.of(beanFactory()));
+                        Preparations.of(beanFactory()),
+                        beanFactory());
         List<List<Callback>> all;
         synchronized (this) {
             all = found == null ? List.of() : found;
@@ -112,24 +111,10 @@ public final class CallbackPostProcessor
             if (callback.kind() == CallbackKind.TASK) {
                 ofLeadership
                         .tasks()
-                        .declare(
-                                callback,
-                                beanFactory().getBean(LeaderTasks.class),
-                                CallFencing.of(beanFactory()),
-                                other -> addDependents(callback.beanName(), new HashSet<>())
-                                        .contains(other));
+                        .declare(callback, beanFactory().getBean(LeaderTasks.class), CallFencing.of(beanFactory()));
             }
         }
         ofLeadership.register(callbacks);
-    }
-
-    private Set<String> addDependents(String beanName, Set<String> known) {
-        for (String dependent : beanFactory().getDependentBeans(beanName)) {
-            if (known.add(dependent)) {
-                addDependents(dependent, known);
-            }
-        }
-        return known;
     }
 
     /**

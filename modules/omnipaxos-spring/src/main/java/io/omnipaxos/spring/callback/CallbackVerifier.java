@@ -8,8 +8,6 @@ import io.omnipaxos.spring.names.LeadershipNames;
 import io.omnipaxos.spring.scope.TenureScope;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -22,8 +20,6 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** Checks the callbacks on the types of all beans at start-up, also of those that are made later, and declares their names. */
 public final class CallbackVerifier implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(CallbackVerifier.class);
 
     private final ConfigurableListableBeanFactory beanFactory;
 
@@ -39,13 +35,7 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
             CallbackMethods methods = CallbackMethods.of(type);
             faults.addAll(methods.faults());
             faults.addAll(methods.declare(names));
-            methods.unsubscribed()
-                    .forEach(method -> LOGGER.warn(
-                            "The leadership callback {}.{}() returns a {}, to which nothing subscribes. Wait for it within the callback, with block() or"
-                                    + " in a suspending function, or annotate the method with @WhileLeader instead",
-                            type.getName(),
-                            method.getName(),
-                            method.getReturnType().getSimpleName()));
+
             if (!methods.isEmpty() && !beanFactory.isSingleton(beanName)) {
                 faults.add(methods.scopeFault(beanName));
             } else if (methods.hasTasks() && faults.isEmpty()) {
@@ -53,11 +43,14 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
                 beanFactory.getBean(beanName);
             }
         });
+        if (faults.isEmpty()) {
+            faults.addAll(RevocationOrders.faults(beanFactory, names));
+        }
         for (String beanName : beanFactory.getBeanDefinitionNames()) {
             Class<?> type =
                     isOfOneLeadership(beanName) ? AutoProxyUtils.determineTargetClass(beanFactory, beanName) : null;
             if (type != null) {
-                warnOfTimes(ClassUtils.getUserClass(type));
+                refuseTimers(ClassUtils.getUserClass(type), faults);
             }
         }
         if (!faults.isEmpty()) {
@@ -65,7 +58,7 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
         }
     }
 
-    /** Warns about callbacks in a child context that has no post-processor to register them. */
+    /** Refuses callbacks in a child context that has no post-processor to register them. */
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (!(event.getApplicationContext() instanceof ConfigurableApplicationContext context)) {
@@ -77,12 +70,13 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
         }
         OwnAnnotations.beansIn(child).forEach((beanName, type) -> {
             if (!CallbackMethods.of(type).isEmpty()) {
-                LOGGER.warn(
-                        "The leadership callbacks of bean '{}' are never called: child context {} does not include the"
-                                + " OmniPaxos auto-configuration. Add @ImportAutoConfiguration(OmniPaxosAutoConfiguration.class)"
-                                + " to that context, or move the bean to its parent",
-                        beanName,
-                        context.getDisplayName());
+                throw new OmniPaxosStartupException(
+                        List.of(
+                                new StartupFault(
+                                        "The leadership callbacks of bean '" + beanName
+                                                + "' would never be called: child context " + context.getDisplayName()
+                                                + " does not include the OmniPaxos auto-configuration",
+                                        "Add @ImportAutoConfiguration(OmniPaxosAutoConfiguration.class) to that context, or move the bean to its parent.")));
             }
         });
     }
@@ -93,13 +87,12 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
     }
 
     /** Spring looks for them when it makes the bean, which is when something else uses it. */
-    private static void warnOfTimes(Class<?> type) {
+    private static void refuseTimers(Class<?> type, List<StartupFault> faults) {
         MethodIntrospector.selectMethods(type, (MethodFilter) TimerCalls::isScheduled)
-                .forEach(method -> LOGGER.warn(
-                        "{}.{}() is @Scheduled in a bean of @LeadershipScope: it does not run in a leadership in which nothing"
-                                + " else uses that bean. Put a method with @Scheduled and @LeaderOnly into a singleton, and let it"
-                                + " call this one",
-                        type.getName(),
-                        method.getName()));
+                .forEach(method -> faults.add(new StartupFault(
+                        type.getName() + "." + method.getName()
+                                + "() is @Scheduled in a bean of @LeadershipScope, so it would not"
+                                + " run in a leadership in which nothing else uses that bean",
+                        "Put a method with @Scheduled and @LeaderOnly into a singleton, and let it call this one.")));
     }
 }

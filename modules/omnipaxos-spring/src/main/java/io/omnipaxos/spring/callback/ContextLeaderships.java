@@ -43,6 +43,8 @@ public final class ContextLeaderships implements Leaderships, DynamicNames {
     private synchronized Leadership connect(String name, Leaderships leaderships, LeadershipCallbacks all) {
         if (!declared.containsKey(name)) {
             leaderships.addListener(name, new Forwarder(name, all));
+            // Its work may have to wait for listeners.
+            LeadershipCallbacks unused = all.of(name);
         }
         Leadership leadership = leaderships.get(name);
         declared.put(name, leadership);

@@ -3,9 +3,11 @@ package io.omnipaxos.spring.callback;
 import io.omnipaxos.internal.lifecycle.LibraryCallbacks;
 import io.omnipaxos.internal.lifecycle.OverdueCallbacks;
 import io.omnipaxos.internal.lifecycle.Preparations;
-import io.omnipaxos.internal.lifecycle.PreparedBeans;
+import io.omnipaxos.internal.lifecycle.WorkGate;
 import io.omnipaxos.internal.tenure.CallbackQueue;
 import io.omnipaxos.internal.tenure.CallbackStep;
+import io.omnipaxos.internal.tenure.Term;
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
@@ -23,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,10 +37,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.util.StringUtils;
 
 /**
- * Calls the callbacks one by one, each on its own, and then publishes the application event.
+ * Calls the callbacks one by one, each on its own, and then publishes the application event. The callbacks bracket the work: the
+ * {@link WorkGate} opens after an election, and a {@link Revocation} waits for the work that has passed it.
  *
  * <p>The node calls in on its thread for callbacks. The callbacks of a bean made later catch up on a thread of their
  * own, as the thread that makes the bean must not wait for other callbacks. Each call is a step of the node's
@@ -85,10 +91,21 @@ public final class LeadershipCallbacks implements LeadershipListener {
     private boolean hasDispatched;
     private long lastToken;
 
+    // Written only by the steps of the queue.
+    private volatile @Nullable Election election;
+    private volatile @Nullable Revocation revocation;
+
+    /** Waits for the revocation. */
+    private volatile @Nullable Election delayed;
+
     /** The state that the dispatchers of the cluster's leadership and of all names have in common. */
     private static final class Shared {
 
         private final LongAdder failures = new LongAdder();
+
+        /** The elected events that have listeners, each with whether one of them does more than log. */
+        private final Map<Class<?>, Boolean> listeners = new ConcurrentHashMap<>();
+
         private volatile boolean suspended;
         private volatile Runnable gate = () -> {};
         private volatile OverdueCallbacks overdue = new OverdueCallbacks();
@@ -137,29 +154,38 @@ public final class LeadershipCallbacks implements LeadershipListener {
     LeadershipCallbacks of(String leadershipName) {
         return leadershipName.isEmpty()
                 ? this
-                : named.computeIfAbsent(leadershipName, added -> new LeadershipCallbacks(this, added));
+                : named.computeIfAbsent(
+                        leadershipName, added -> new LeadershipCallbacks(this, added).declareListeners());
     }
 
     @Override
     public void elected(Tenure tenure) {
         joinQueue();
-        dispatcher.elected(tenure);
+        inTurn(() -> dispatcher.elected(tenure));
     }
 
     @Override
     public void revoked(Tenure tenure, String reason) {
-        dispatcher.revoked(tenure, reason);
+        inTurn(() -> dispatcher.revoked(tenure, reason));
     }
 
     @Override
     public void ended(Tenure tenure) {
-        scope.end(tenure);
+        // The revoked callbacks may use scoped beans.
+        Revocation pending = revocation;
+        if (pending == null) {
+            scope.end(tenure);
+        } else {
+            CallbackQueue.continueAfter(
+                    pending.finished(),
+                    new CallbackStep(CallbackStep.Kind.CLEANUP, this, null, () -> scope.end(tenure)));
+        }
     }
 
     @Override
     public void changed(LeaderChange change) {
         joinQueue();
-        dispatcher.changed(change);
+        inTurn(() -> dispatcher.changed(change));
     }
 
     /**
@@ -212,18 +238,27 @@ public final class LeadershipCallbacks implements LeadershipListener {
     /** Runs callbacks that the node does not cause on a thread of their own, under the same limits. */
     private void runLate(Runnable action) {
         onTheirWay.incrementAndGet();
-        Runnable inTurn = () -> {
+        Runnable step = () -> {
             onTheirWay.decrementAndGet();
-            action.run();
+            inTurn(action);
         };
         latecomers.execute(() -> {
             CallbackQueue known = queue;
             if (known == null || known.equals(CallbackQueue.current())) {
-                inTurn.run();
+                step.run();
             } else {
-                known.runBetween(inTurn);
+                known.runBetween(step);
             }
         });
+    }
+
+    private void inTurn(Runnable action) {
+        turn.lock();
+        try {
+            action.run();
+        } finally {
+            turn.unlock();
+        }
     }
 
     private final class Dispatcher implements LeadershipListener {
@@ -231,33 +266,70 @@ public final class LeadershipCallbacks implements LeadershipListener {
         @Override
         public void elected(Tenure begun) {
             afterGate(() -> {
-                Object event =
-                        name.isEmpty() ? new LeaderElectedEvent(begun) : new NamedLeaderElectedEvent(name, begun);
-                scope.begin(begun);
-                logIfResumed(begun);
-                // Keeps the revoked event from being skipped with this one: a listener may stop what a callback has
-                // started.
-                CallbackQueue.continueWith(
-                        new CallbackStep(CallbackStep.Kind.ELECTED, CallbackQueue.currentTerm(), null, () -> {}));
-                dispatch(CallbackKind.ELECTED, begun, event, () -> tenure = begun);
+                Revocation pending = revocation;
+                if (pending == null) {
+                    new Election(begun).begin(null);
+                } else if (!workGate().isClosed(begun.fencingToken(), true) && pending.cancelFor(begun)) {
+                    revocation = null;
+                    pending.finished().complete(null);
+                    new Election(begun).begin(pending);
+                } else {
+                    new Election(begun).beginAfter(pending);
+                }
             });
         }
 
         @Override
         public void revoked(Tenure over, String reason) {
+            if (delayed != null) {
+                // No bean was notified of this term.
+                setDelayed(null);
+                return;
+            }
+            election = null;
+            tasks.stop();
+            List<Callback> all = remembering(() -> tenure = null);
+            boolean waits = all.stream().anyMatch(Callback::excludesWork) || listenersAffectWork();
+            Revocation begun = new Revocation(
+                    over,
+                    all,
+                    waits ? CallbackQueue.currentTerm().drain() : CompletableFuture.completedFuture(null),
+                    new CompletableFuture<>());
+            revocation = begun;
+            ofKind(CallbackKind.REVOKED, all).filter(each -> !each.usedByWork()).forEach(each -> schedule(each, over));
+            CallbackQueue.continueAfter(
+                    begun.drained(), new CallbackStep(CallbackStep.Kind.REVOKED, begun, null, () -> {
+                        if (!begun.finished().isDone()) {
+                            if (waits) {
+                                workGate().close();
+                            }
+                            finish(begun, reason);
+                        }
+                    }));
+        }
+
+        private void finish(Revocation drained, String reason) {
+            Tenure over = drained.tenure();
+            revocation = null;
+            scope.revoke(over);
+            ofKind(CallbackKind.REVOKED, drained.callbacks())
+                    .filter(Callback::usedByWork)
+                    .forEach(each -> schedule(each, over));
             Object event = name.isEmpty()
                     ? new LeaderRevokedEvent(over, reason)
                     : new NamedLeaderRevokedEvent(name, over, reason);
-            tasks.stop();
-            scope.revoke(over);
-            preparedBeans().runWaitingCallsFirst();
-            dispatch(CallbackKind.REVOKED, over, event, () -> tenure = null);
+            publish(CallbackKind.REVOKED, over, event, () -> {});
+            drained.finished().complete(null);
         }
 
         @Override
         public void changed(LeaderChange latest) {
             Object event = name.isEmpty() ? new LeaderChangedEvent(latest) : new NamedLeaderChangedEvent(name, latest);
-            afterGate(() -> dispatch(CallbackKind.CHANGED, latest, event, () -> change = latest));
+            afterGate(() -> {
+                ofKind(CallbackKind.CHANGED, remembering(() -> change = latest))
+                        .forEach(each -> schedule(each, latest));
+                publish(CallbackKind.CHANGED, latest, event, () -> {});
+            });
         }
 
         /** The gate has its own limit. */
@@ -269,20 +341,95 @@ public final class LeadershipCallbacks implements LeadershipListener {
         }
     }
 
+    /** The elected callbacks and listeners of one term. When all have returned, the gate opens and the tasks start. */
+    private final class Election {
+
+        private final Tenure begun;
+        private final Term term = CallbackQueue.currentTerm();
+        private final AtomicInteger remaining = new AtomicInteger(1);
+
+        Election(Tenure begun) {
+            this.begun = begun;
+        }
+
+        void beginAfter(Revocation pending) {
+            setDelayed(this);
+            CallbackQueue.continueAfter(pending.finished(), CallbackStep.internal(() -> {
+                if (equals(delayed)) {
+                    setDelayed(null);
+                    begin(null);
+                }
+            }));
+        }
+
+        /** @param cancelled the revocation whose beans have kept their state, or null */
+        void begin(@Nullable Revocation cancelled) {
+            election = this;
+            scope.begin(begun);
+            List<Callback> due = remembering(() -> tenure = begun).stream()
+                    .filter(each -> each.preparesWork() && (cancelled == null || !cancelled.skips(each)))
+                    .toList();
+            logIfResumed(begun, due);
+            // Keeps the revoked event from being skipped with this one: a listener may stop what a callback has
+            // started.
+            CallbackQueue.continueWith(new CallbackStep(CallbackStep.Kind.ELECTED, term, null, () -> {}));
+            remaining.addAndGet(due.size());
+            due.forEach(each -> schedule(each, begun, this::returned));
+            if (cancelled == null) {
+                Object event =
+                        name.isEmpty() ? new LeaderElectedEvent(begun) : new NamedLeaderElectedEvent(name, begun);
+                publish(CallbackKind.ELECTED, begun, event, this::returned);
+                return;
+            }
+            CallbackQueue.continueWith(CallbackStep.internal(this::returned));
+            if (cancelled.owesElection() || listenersAffectWork()) {
+                term.renewWhenIdle();
+            }
+        }
+
+        /** A callback that has been abandoned can return after its term. */
+        private void returned() {
+            if (remaining.decrementAndGet() == 0
+                    && equals(election)
+                    && !workGate().hasFailed(term)) {
+                workGate().open(begun.fencingToken(), term);
+                startWork(remembering(() -> {}), begun);
+            }
+        }
+    }
+
+    private void setDelayed(@Nullable Election next) {
+        delayed = next;
+        workGate().setDelayed(next == null ? null : "the elected callbacks of " + subject());
+    }
+
+    private String subject() {
+        return name.isEmpty() ? "the leadership" : "leadership '" + name + "'";
+    }
+
+    /** Tasks come first, because the start of a component can block. */
+    private void startWork(List<Callback> candidates, Tenure begun) {
+        candidates.stream()
+                .filter(Callback::startsWork)
+                .sorted(Comparator.comparing(each -> each.kind() != CallbackKind.TASK))
+                .forEach(each -> schedule(each, begun));
+    }
+
     /** A worker that polls its token does not end at a lapse that it has not seen, and the next callback starts another. */
-    private void logIfResumed(Tenure begun) {
-        List<Callback> unrevoked;
+    private void logIfResumed(Tenure begun, List<Callback> due) {
         synchronized (monitor) {
             boolean resumed = lastToken == begun.fencingToken();
             lastToken = begun.fencingToken();
             if (!resumed || (callbacks.isEmpty() && !name.isEmpty())) {
                 return;
             }
-            unrevoked = callbacks.stream()
-                    .filter(each -> each.kind() == CallbackKind.ELECTED && begun.equals(electedBeans.tenureOf(each)))
-                    .toList();
         }
-        String subject = name.isEmpty() ? "The leadership" : "Leadership '" + name + "'";
+        List<Callback> unrevoked = due.stream()
+                .filter(each -> each.affectsWork()
+                        && !(each.receiver() instanceof LibraryCallbacks)
+                        && begun.equals(electedBeans.tenureOf(each)))
+                .toList();
+        String subject = StringUtils.capitalize(subject());
         if (unrevoked.isEmpty()) {
             LOGGER.info("{} has resumed with the same fencing token {}", subject, begun.fencingToken());
         } else {
@@ -300,12 +447,41 @@ public final class LeadershipCallbacks implements LeadershipListener {
     }
 
     /** Looks up what callbacks need, so that none does on its thread, where others may be making beans. */
-    void prepare(OverdueCallbacks report, Preparations ofBeans) {
+    void prepare(OverdueCallbacks report, Preparations ofBeans, ListableBeanFactory context) {
         shared.overdue = report;
         shared.preparations = ofBeans;
         Objects.requireNonNull(leadership.get());
         Objects.requireNonNull(activities.get());
         scope.prepare();
+        for (Class<?> event : List.of(LeaderElectedEvent.class, NamedLeaderElectedEvent.class)) {
+            ListenerCollector.listenersOf(event, context)
+                    .forEach(
+                            method -> shared.listeners.merge(event, !LoggingCode.onlyLogs(method), Boolean::logicalOr));
+        }
+        declareListeners();
+        named.values().forEach(LeadershipCallbacks::declareListeners);
+    }
+
+    private LeadershipCallbacks declareListeners() {
+        if (shared.listeners.containsKey(electedEvent())) {
+            requireElection("listener of " + electedEvent().getSimpleName(), listenersAffectWork());
+        }
+        return this;
+    }
+
+    private boolean listenersAffectWork() {
+        return shared.listeners.getOrDefault(electedEvent(), false);
+    }
+
+    private Class<?> electedEvent() {
+        return name.isEmpty() ? LeaderElectedEvent.class : NamedLeaderElectedEvent.class;
+    }
+
+    private void requireElection(String callback, boolean mayBeginWork) {
+        workGate().require(() -> shared.suspended || onTheirWay.get() > 0);
+        if (mayBeginWork) {
+            shared.preparations.firstCallback().complete(callback);
+        }
     }
 
     /** How many callbacks and event listeners threw. */
@@ -333,35 +509,34 @@ public final class LeadershipCallbacks implements LeadershipListener {
                     || late.stream().anyMatch(waiting -> waiting.get(0).isOf(bean))) {
                 return;
             }
-            declare(ofBean);
+            for (Callback callback : ofBean) {
+                if (callback.preparesWork()) {
+                    requireElection("callback " + callback, callback.affectsWork());
+                } else if (callback.receiver() instanceof LibraryCallbacks) {
+                    shared.preparations.firstCallback().complete("leader-only component");
+                }
+            }
             if (!hasDispatched) {
                 callbacks.addAll(ofBean);
                 return;
             }
             late.add(ofBean);
         }
-        runLate(() -> catchUp(ofBean));
-    }
-
-    /** Declares what work waits for, and what it may use without waiting. */
-    private void declare(List<Callback> ofBean) {
-        Object bean = ofBean.get(0).target();
-        boolean ofLibrary = bean instanceof LibraryCallbacks;
-        List<String> elected = ofBean.stream()
-                .filter(callback -> callback.kind() == CallbackKind.ELECTED)
-                .map(Callback::toString)
-                .toList();
-        if (!elected.isEmpty()) {
-            preparedBeans()
-                    .add(new PreparedBeans.Bean(
-                            bean,
-                            ofLibrary ? "the start of " + bean : String.join(" and ", elected),
-                            ofBean.stream().anyMatch(Callback::usedByWork),
-                            () -> shared.suspended || onTheirWay.get() > 0));
-        }
-        ofBean.stream()
-                .filter(callback -> callback.kind() == CallbackKind.REVOKED && !callback.usedByWork() && !ofLibrary)
-                .forEach(callback -> preparedBeans().undeclaredResources().add(callback.toString(), token -> true));
+        Runnable reopen =
+                ofBean.stream().anyMatch(Callback::preparesWork) ? workGate().closeForLateBean() : () -> {};
+        runLate(() -> {
+            catchUp(ofBean);
+            CallbackQueue.continueWith(CallbackStep.internal(() -> {
+                reopen.run();
+                Election current = election;
+                if (current != null
+                        && current.remaining.get() == 0
+                        && !workGate().hasFailed(current.term)
+                        && isRegistered(ofBean.get(0))) {
+                    startWork(ofBean, current.begun);
+                }
+            }));
+        });
     }
 
     /** Removes the callbacks of a bean that is being destroyed. Waits for its tasks, but never for a callback. */
@@ -370,40 +545,34 @@ public final class LeadershipCallbacks implements LeadershipListener {
             callbacks.removeIf(callback -> callback.isOf(bean));
             late.removeIf(ofBean -> ofBean.get(0).isOf(bean));
         }
-        preparedBeans().remove(bean);
+
         tasks.release(bean);
         named.values().forEach(each -> each.unregister(bean));
     }
 
     private void catchUp(List<Callback> ofBean) {
-        turn.lock();
-        try {
-            Tenure presentTenure;
-            LeaderChange presentChange;
-            synchronized (monitor) {
-                if (!late.removeIf(waiting -> waiting == ofBean)) {
-                    return;
-                }
-                callbacks.addAll(ofBean);
-                presentTenure = tenure;
-                presentChange = change;
+        Tenure presentTenure;
+        LeaderChange presentChange;
+        synchronized (monitor) {
+            if (!late.removeIf(waiting -> waiting == ofBean)) {
+                return;
             }
-            boolean isUpToDate =
-                    !revokeIfElected(ofBean) && Objects.equals(presentTenure, electedBeans.tenureOf(ofBean.get(0)));
-            for (Callback callback : inOrder(ofBean.stream())) {
-                Object present =
-                        switch (callback.kind()) {
-                            case ELECTED -> isUpToDate ? null : presentTenure;
-                            case TASK -> presentTenure;
-                            case CHANGED -> presentChange;
-                            case REVOKED -> null;
-                        };
-                if (present != null) {
-                    schedule(callback, present);
-                }
+            callbacks.addAll(ofBean);
+            presentTenure = tenure;
+            presentChange = change;
+        }
+        boolean isUpToDate =
+                !revokeIfElected(ofBean) && Objects.equals(presentTenure, electedBeans.tenureOf(ofBean.get(0)));
+        for (Callback callback : inOrder(ofBean.stream())) {
+            Object present =
+                    switch (callback.kind()) {
+                        case ELECTED -> isUpToDate || callback.startsWork() ? null : presentTenure;
+                        case CHANGED -> presentChange;
+                        case REVOKED, TASK -> null;
+                    };
+            if (present != null) {
+                schedule(callback, present);
             }
-        } finally {
-            turn.unlock();
         }
     }
 
@@ -418,70 +587,45 @@ public final class LeadershipCallbacks implements LeadershipListener {
         return !revoked.isEmpty();
     }
 
-    private void dispatch(CallbackKind kind, Object fact, Object event, Runnable remember) {
-        turn.lock();
-        try {
-            List<Callback> due = remembering(remember, kind);
-            if (kind == CallbackKind.REVOKED) {
-                scheduleRevoked(due, fact);
-            } else {
-                due.forEach(callback -> schedule(callback, fact));
-            }
-            String listener = "A listener of " + event.getClass().getSimpleName();
-            // Each term is a receiver of its own, so that one stuck listener does not keep later events from all
-            // others.
-            CallbackQueue.continueWith(new CallbackStep(
-                    kind.step(), CallbackQueue.currentTerm(), listener, inScope(fact, () -> {
-                        if (kind != CallbackKind.REVOKED || !isElected()) {
-                            isolated(listener, () -> events.publishEvent(event));
-                        }
-                    })));
-        } finally {
-            turn.unlock();
-        }
-    }
-
-    private boolean isElected() {
-        synchronized (monitor) {
-            return tenure != null;
-        }
-    }
-
-    /** A callback that waits for a task of its bean delays only those with a higher order, and those of dependent beans. */
-    private void scheduleRevoked(List<Callback> due, Object fact) {
-        List<Callback> delayed = tasks.behindUnits(due);
-        due.stream()
-                .filter(callback -> !callback.usedByWork())
-                .sorted(Comparator.comparingInt(Callback::order).thenComparing(delayed::contains))
-                .forEach(callback -> {
-                    tasks.continueAfterUnits(callback.receiver());
-                    schedule(callback, fact);
-                });
-        due.stream()
-                .filter(Callback::usedByWork)
-                .forEach(callback -> CallbackQueue.continueAfterDrain(step(callback, fact)));
+    /** @param returned called unless a listener throws, or the event is skipped */
+    private void publish(CallbackKind kind, Object fact, Object event, Runnable returned) {
+        String listener = "A listener of " + event.getClass().getSimpleName();
+        // Each term is a receiver of its own, so that one stuck listener does not keep later events from all others.
+        CallbackQueue.continueWith(new CallbackStep(
+                kind.step(), CallbackQueue.currentTerm(), listener, inScope(fact, () -> {
+                    boolean awaited = kind == CallbackKind.ELECTED && shared.listeners.containsKey(electedEvent());
+                    boolean superseded = kind == CallbackKind.REVOKED && election != null;
+                    if (superseded || isolated(listener, awaited, () -> events.publishEvent(event)) || !awaited) {
+                        CallbackQueue.continueWith(CallbackStep.internal(returned));
+                    }
+                })));
     }
 
     private void schedule(Callback callback, Object fact) {
-        CallbackQueue.continueWith(step(callback, fact));
+        schedule(callback, fact, () -> {});
     }
 
-    private CallbackStep step(Callback callback, Object fact) {
-        return new CallbackStep(callback.kind().step(), callback.target(), callback.toString(), inScope(fact, () -> {
-            if (callback.kind() == CallbackKind.TASK) {
-                tasks.start(
-                        callback,
-                        leadership.get(),
-                        (Tenure) fact,
-                        preparedBeans().undeclaredResources());
-            } else if (isRegistered(callback) && !isSuperseded(callback, fact)) {
-                if (callback.kind() == CallbackKind.ELECTED) {
-                    elect(callback, (Tenure) fact);
-                } else {
-                    call(callback, fact);
-                }
-            }
-        }));
+    /** @param returned called unless the callback fails, or is skipped */
+    private void schedule(Callback callback, Object fact, Runnable returned) {
+        CallbackQueue.continueWith(new CallbackStep(
+                callback.kind().step(), callback.target(), callback.toString(), inScope(fact, () -> {
+                    if (callback.kind() == CallbackKind.TASK) {
+                        tasks.start(callback, leadership.get(), (Tenure) fact);
+                    } else if (!isRegistered(callback) || isSuperseded(callback, fact) || call(callback, fact)) {
+                        // After the steps that the callback has added, which start lifecycle beans.
+                        CallbackQueue.continueWith(CallbackStep.internal(() -> {
+                            String failed =
+                                    callback.preparesWork() && callback.receiver() instanceof LibraryCallbacks own
+                                            ? own.failedBean()
+                                            : null;
+                            if (failed == null) {
+                                returned.run();
+                            } else {
+                                workGate().fail(failed, CallbackQueue.currentTerm());
+                            }
+                        }));
+                    }
+                })));
     }
 
     /** The second revocation after an abandoned callback can come from a node that has since been replaced. */
@@ -508,58 +652,34 @@ public final class LeadershipCallbacks implements LeadershipListener {
         }
     }
 
-    private List<Callback> remembering(Runnable remember, CallbackKind kind) {
+    /** Changes the state that late beans receive, and returns the callbacks that must be notified instead. */
+    private List<Callback> remembering(Runnable remember) {
         synchronized (monitor) {
             remember.run();
             hasDispatched = true;
-            return inOrder(callbacks.stream()
-                    .filter(callback -> callback.kind() == kind
-                            || (kind == CallbackKind.ELECTED && callback.kind() == CallbackKind.TASK)));
+            return inOrder(callbacks.stream());
         }
     }
 
-    /** A task follows the last elected callback of its own bean and of those that all work uses, or else comes first. */
-    private List<Callback> inOrder(Stream<Callback> callbacks) {
-        List<Callback> all =
-                callbacks.sorted(Comparator.comparingInt(Callback::order)).toList();
-        List<Callback> ordered = new ArrayList<>(all);
-        ordered.removeIf(callback -> callback.kind() == CallbackKind.TASK);
-        all.stream().filter(callback -> callback.kind() == CallbackKind.TASK).forEach(task -> {
-            int position = ordered.size();
-            while (position > 0
-                    && !preparedBeans().isNeededBy(ordered.get(position - 1).receiver(), task.receiver())) {
-                position--;
-            }
-            ordered.add(position, task);
-        });
-        return ordered;
+    private static List<Callback> inOrder(Stream<Callback> callbacks) {
+        return callbacks.sorted(Comparator.comparingInt(Callback::order)).toList();
     }
 
-    private void elect(Callback callback, Tenure begun) {
-        tasks.awaitCleanup(callback.receiver());
-        Preparations.runCallback(() -> call(callback, begun));
-        List<Callback> ofBean;
-        synchronized (monitor) {
-            ofBean = inOrder(callbacks.stream()
-                    .filter(other -> other.kind() == CallbackKind.ELECTED && other.isOf(callback.receiver())));
-        }
-        if (!ofBean.isEmpty() && ofBean.get(ofBean.size() - 1).method().equals(callback.method())) {
-            // After the steps that the callback has added, which start lifecycle beans.
-            CallbackQueue.continueWith(
-                    CallbackStep.internal(() -> preparedBeans().prepared(callback.receiver(), begun.fencingToken())));
-        }
+    private static Stream<Callback> ofKind(CallbackKind kind, List<Callback> callbacks) {
+        return callbacks.stream().filter(callback -> callback.kind() == kind);
     }
 
-    private PreparedBeans preparedBeans() {
+    private WorkGate workGate() {
         return shared.preparations.get(name);
     }
 
-    private void call(Callback callback, Object fact) {
+    private boolean call(Callback callback, Object fact) {
         if (fact instanceof Tenure notified) {
             electedBeans.called(callback, notified);
         }
-        isolated(
+        return isolated(
                 callback,
+                callback.preparesWork(),
                 () -> activities
                         .get()
                         .callback(
@@ -568,14 +688,40 @@ public final class LeadershipCallbacks implements LeadershipListener {
                                 () -> callback.invoke(List.of(leadership.get(), fact))));
     }
 
-    /** Catches errors too, because a class that is missing in one callback must not keep another from stopping its work. */
-    private void isolated(Object what, Activities.Work work) {
+    /**
+     * Returns whether the work has succeeded. Catches errors too, because a class that is missing in one callback must not keep another
+     * from stopping its work.
+     *
+     * @param awaited whether leader-only work waits for it
+     */
+    @SuppressWarnings("try")
+    private boolean isolated(Object what, boolean awaited, Activities.Work work) {
         try {
-            work.run();
+            if (awaited) {
+                try (Admission.Scope scope = Preparations.enterCallback(workGate())) {
+                    work.run();
+                }
+                CallbackQueue.decorateContinuations(next -> () -> {
+                    try (Admission.Scope scope = Preparations.enterCallback(workGate())) {
+                        next.run();
+                    }
+                });
+            } else {
+                work.run();
+            }
+            return true;
         } catch (Throwable thrown) {
             shared.failures.increment();
-            LOGGER.error("{} failed", what, thrown);
+            LOGGER.error(
+                    "{} failed{}",
+                    what,
+                    awaited ? ", so no work starts, and this node gives " + subject() + " up" : "",
+                    thrown);
+            if (awaited) {
+                workGate().fail(what.toString(), CallbackQueue.currentTerm());
+            }
             shared.failureListener.accept(what.toString(), thrown);
+            return false;
         }
     }
 }

@@ -5,31 +5,42 @@ import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.guard.Continuation;
 import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.internal.tenure.work.WorkUnits;
+import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A leader-only call from its admission until its work ends. Thread-safe. */
+/** A leader-only call from its admission until its work, and its caller's transaction, have ended. Thread-safe. */
 final class AdmittedCall implements GuardedCall {
+
+    /** The transactions that a call already waits for. One for each leadership is enough, however many calls a loop makes. */
+    private static final Set<List<Object>> JOINED = ConcurrentHashMap.newKeySet();
 
     private final Admission admission;
     private final CallObserver observer;
     private final AtomicBoolean ended = new AtomicBoolean();
     private final @Nullable AsyncUnits task = AsyncUnits.current();
-    private final ObjLongConsumer<Throwable> failures;
+    private final Leadership leadership;
+    private final JobCalls.@Nullable Turn turn;
+    private final AtomicInteger openParts = new AtomicInteger(1);
     private volatile @Nullable Runnable endOfUnit;
-    private volatile Runnable onClose = () -> {};
 
-    /** @param failures receives the work's failure and token while it is still admitted */
-    AdmittedCall(Admission admission, CallObserver observer, ObjLongConsumer<Throwable> failures) {
+    /** @param turn null unless the method excludes its other calls */
+    AdmittedCall(Leadership leadership, Admission admission, CallObserver observer, JobCalls.@Nullable Turn turn) {
+        this.leadership = leadership;
         this.admission = admission;
-        this.failures = failures;
+        this.turn = turn;
         this.observer = observer;
     }
 
@@ -39,6 +50,11 @@ final class AdmittedCall implements GuardedCall {
     Object proceed(Continuation work) throws Throwable {
         Object result;
         try (Admission.Scope scope = bind()) {
+
+            if (CurrentTransaction.mayCommit()) {
+                joinTransaction(
+                        Thread.currentThread(), end -> CurrentTransaction.afterCompletion(committed -> end.run()));
+            }
             endOfUnit = task == null ? null : task.begin(WorkUnits.Kind.CALL);
             result = work.proceed();
         } catch (Throwable failure) {
@@ -46,6 +62,9 @@ final class AdmittedCall implements GuardedCall {
             throw failure;
         }
         if (result instanceof CompletionStage<?> stage) {
+            if (turn != null) {
+                turn.leaveThread();
+            }
             stage.whenComplete((value, failure) -> close(failure));
             cancelOnStop(stage);
         } else {
@@ -57,16 +76,17 @@ final class AdmittedCall implements GuardedCall {
     /**
      * Begins a reactive or suspending call. The result completes when it may run, and ends the call if it fails or is cancelled.
      *
-     * @param prepared completes when the elected callbacks no longer delay the call
+     * @param callbacks completes when the elected callbacks no longer delay the call
      */
-    CompletableFuture<@Nullable GuardedCall> enterAfter(CompletableFuture<?> prepared) {
+    CompletableFuture<@Nullable GuardedCall> enterAfter(CompletableFuture<?> callbacks) {
+        CompletableFuture<?> prepared = turn == null ? callbacks : callbacks.thenCompose(returned -> turn.awaitAsync());
         endOfUnit = task == null ? null : task.tryBeginCall();
         CompletableFuture<?> ready =
                 task == null || endOfUnit != null ? prepared : CompletableFuture.allOf(prepared, task.cancelled());
         CompletableFuture<@Nullable GuardedCall> entry = new CompletableFuture<>();
         CompletableFuture<?> unused = entry.whenComplete((admitted, failure) -> {
             if (failure != null) {
-                prepared.cancel(false);
+                callbacks.cancel(false);
                 close(failure);
             }
         });
@@ -75,9 +95,30 @@ final class AdmittedCall implements GuardedCall {
         return entry;
     }
 
-    /** Must be called before the work begins. */
-    void onClose(Runnable action) {
-        onClose = action;
+    @Override
+    public void joinTransaction(Object transaction, Predicate<Runnable> afterCompletion) {
+        // The next call of a job's method must see what this one has written.
+        List<Object> key =
+                List.of(transaction, leadership, admission.fencingToken(), turn == null ? "" : turn.method());
+        if (JOINED.add(key)) {
+            openParts.incrementAndGet();
+            Runnable end = () -> {
+                JOINED.remove(key);
+                closePart();
+            };
+            if (!afterCompletion.test(end)) {
+                end.run();
+            }
+        }
+    }
+
+    private void closePart() {
+        if (openParts.decrementAndGet() == 0) {
+            if (turn != null) {
+                turn.end();
+            }
+            admission.close();
+        }
     }
 
     Admission admission() {
@@ -137,12 +178,7 @@ final class AdmittedCall implements GuardedCall {
     /** Only the first call has an effect. */
     private void close(@Nullable Throwable failure) {
         if (ended.compareAndSet(false, true)) {
-            onClose.run();
-            try (admission) {
-                if (failure != null) {
-                    failures.accept(failure, admission.fencingToken());
-                }
-            }
+            closePart();
             observer.completed(failure);
             if (endOfUnit != null) {
                 endOfUnit.run();

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.guard;
 import io.omnipaxos.leadership.Admission;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A call that a guard has let in, until its work ends. Thread-safe. */
@@ -13,6 +14,13 @@ interface GuardedCall {
 
     /** Registers an action that cancels the work. It receives the failure to report. */
     default void onInterrupt(Consumer<RuntimeException> action) {}
+
+    /**
+     * Declares that the work commits with its caller's transaction. Called before the work begins.
+     *
+     * @param afterCompletion registers an action with that transaction, and returns whether it could
+     */
+    default void joinTransaction(Object transaction, Predicate<Runnable> afterCompletion) {}
 
     /** Completes once {@link #verifyResult} would not block. Never fails. */
     default CompletableFuture<?> decision() {

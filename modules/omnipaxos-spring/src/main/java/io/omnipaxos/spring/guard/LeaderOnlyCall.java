@@ -19,6 +19,10 @@ record LeaderOnlyCall(MethodInvocation invocation, LeaderOnlyMethod method, Stri
         return method.scheduled() && TimerCalls.includes(invocation);
     }
 
+    BeanMethod beanMethod() {
+        return new BeanMethod(invocation.getThis(), invocation.getMethod());
+    }
+
     boolean isBlocking() {
         return method.execution() == Execution.IMMEDIATE;
     }

@@ -2,13 +2,15 @@ package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.guard.Suspensions;
+import io.omnipaxos.internal.lifecycle.CallWait;
 import io.omnipaxos.internal.lifecycle.PreparationWait;
 import io.omnipaxos.internal.lifecycle.Preparations;
-import io.omnipaxos.internal.lifecycle.PreparedBeans;
+import io.omnipaxos.internal.lifecycle.WorkGate;
 import io.omnipaxos.internal.names.LeadershipResolver;
 import io.omnipaxos.internal.names.NamedWork;
 import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.work.AdmittedWork;
+import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -80,8 +82,7 @@ final class LeaderOnlyEntry {
             wait.run();
             return true;
         }
-        BeanMethod timed =
-                new BeanMethod(call.invocation().getThis(), call.invocation().getMethod());
+        BeanMethod timed = call.beanMethod();
         if (!waiting.add(timed)) {
             return false;
         }
@@ -105,21 +106,24 @@ final class LeaderOnlyEntry {
                 .isEmpty();
     }
 
-    /** Blocks while elected callbacks delay the call. */
-    void awaitCallbacks(LeaderOnlyCall call, Admission admission) throws Refusal {
+    /** Blocks while elected callbacks, or earlier calls of a job's method, delay the call. */
+    void await(LeaderOnlyCall call, Admission admission, @Nullable CallWait turn) throws Refusal {
         PreparationWait wait = preparationWait(call, admission);
         try {
-            if (wait != null && !wait.await()) {
-                throw new Refusal(
-                        Reason.ABORTED_WAIT,
-                        "its thread was interrupted while it waited for the @OnLeaderElected methods");
+            if (wait != null) {
+                wait.await();
+            }
+            if (turn != null) {
+                turn.await();
             }
         } catch (NotLeaderException refused) {
-            throw new Refusal(Reason.NOT_LEADER, refused);
+            boolean aborted = Thread.currentThread().isInterrupted()
+                    && LeadershipView.of(leaderships.get(call.name())).admitsWork();
+            throw new Refusal(aborted ? Reason.ABORTED_WAIT : Reason.NOT_LEADER, refused);
         }
     }
 
-    /** As {@link #awaitCallbacks}, for a reactive or suspending call. */
+    /** Completes when the elected callbacks no longer delay a reactive or suspending call. */
     CompletableFuture<?> afterCallbacks(LeaderOnlyCall call, Admission admission) {
         PreparationWait wait = preparationWait(call, admission);
         return wait == null ? CompletableFuture.completedFuture(true) : wait.awaitAsync();
@@ -127,23 +131,11 @@ final class LeaderOnlyEntry {
 
     /** Returns null if the call need not wait. */
     private @Nullable PreparationWait preparationWait(LeaderOnlyCall call, Admission admission) {
-        Object bean = call.invocation().getThis();
-        PreparedBeans beans = preparations.get().get(call.name());
-        long token = admission.fencingToken();
-        AdmittedWork work = beans.findUnprepared(bean, token, false) == null || Preparations.isCallbackThread()
+        WorkGate gate = preparations.get().get(call.name());
+        AdmittedWork work = gate.isClosed(admission.fencingToken(), false) ? AdmittedWork.of(admission) : null;
+        // A leadership that the application implements has no callbacks.
+        return work == null || work.owner().equals(WorkOwner.NONE)
                 ? null
-                : AdmittedWork.of(admission);
-        if (work == null) {
-            return null;
-        }
-        boolean entryPoint = call.method().handler()
-                || call.method().runner()
-                || CallObserver.CURRENT.get() != null
-                || call.isByTimer();
-        return new PreparationWait(
-                preparations.get(),
-                beans,
-                new PreparationWait.Call(
-                        call.describe(), bean, entryPoint, leaderships.get(call.name()), work.owner(), token));
+                : new PreparationWait(preparations.get(), gate, leaderships.get(call.name()), work);
     }
 }

@@ -7,6 +7,7 @@ import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.internal.timers.TimerCalls;
 import io.omnipaxos.internal.timers.Timers;
@@ -18,6 +19,7 @@ import io.omnipaxos.spring.guard.LeaderOnlyRefusals.Refusal;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -41,8 +43,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final Supplier<LeaderOnlyCalls> calls;
     private final Supplier<CallFencing> fencing;
     private final Supplier<Timers> timers;
-    private final Supplier<Preparations> preparations;
-    private final DirectJobCalls directCalls = new DirectJobCalls();
+    private final JobCalls jobCalls = new JobCalls();
     private final LeaderOnlyEntry entry;
     private final LeaderOnlyRefusals refusals;
 
@@ -60,7 +61,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         this.calls = calls;
         this.fencing = fencing;
         this.timers = timers;
-        this.preparations = preparations;
+
         this.entry = new LeaderOnlyEntry(leaderships, preparations);
         this.refusals = new LeaderOnlyRefusals(calls);
     }
@@ -114,51 +115,45 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         if (!retry && observer instanceof JobRun run) {
             MethodEntry.reportTo(run.progress(), Guard.LEADER_ONLY, invocation);
         }
-        Admission admission = admitOrRefuse(call, observer);
-        if (admission == null) {
-            return null;
-        }
-        AdmittedCall begun = new AdmittedCall(admission, observer, (failure, token) -> failed(call, token, failure));
-        if (call.method().scheduled() && !retry) {
-            begun.onClose(directCalls.enter(invocation, observer, () -> refusals.warnOfOverlap(call.describe())));
-        }
-        return begun;
-    }
-
-    private @Nullable Admission admitOrRefuse(LeaderOnlyCall call, CallObserver observer) {
-        Admission admission = null;
+        boolean takesTurn = call.method().takesTurns() && !retry;
+        AdmittedCall admitted = null;
         try {
-            admission = isMuted(call) ? null : admitAndWait(call, observer);
+            boolean skipped = isMuted(call) || (takesTurn && observer == CallObserver.NONE && jobCalls.isSkipped(call));
+            admitted = skipped ? null : admitAndWait(call, observer, takesTurn);
         } catch (Refusal refusal) {
             refusals.skipOrReject(call, refusal);
         } finally {
-            if (admission == null) {
+            if (admitted == null) {
                 observer.refused();
             }
         }
-        return admission;
+        return admitted;
     }
 
-    private Admission admitAndWait(LeaderOnlyCall call, CallObserver observer) throws Refusal {
+    private AdmittedCall admitAndWait(LeaderOnlyCall call, CallObserver observer, boolean takesTurn) throws Refusal {
         Leadership current = leaderships.get(call.name());
         warnIfCalledByKey(call);
         Admission admission = entry.admit(call, current);
+        JobCalls.Turn turn = takesTurn
+                ? jobCalls.add(call, observer, () -> LeadershipView.of(current).admitsWork(admission.fencingToken()))
+                : null;
         boolean proceeds = false;
         try {
             if (entry.isWorkOfEarlierLeadership(current, admission)) {
                 throw new Refusal(Reason.EARLIER_TOKEN, EARLIER_LEADERSHIP);
             }
             if (call.isBlocking()) {
-                entry.awaitCallbacks(call, admission);
+                entry.await(call, admission, turn);
             }
             if (!observer.admit()) {
                 throw new Refusal(Reason.NOT_LEADER, EARLIER_LEADERSHIP);
             }
             calls.get().add(Outcome.RUN);
             proceeds = true;
-            return admission;
+            return new AdmittedCall(current, admission, observer, turn);
         } finally {
             if (!proceeds) {
+                Optional.ofNullable(turn).ifPresent(JobCalls.Turn::end);
                 admission.close();
             }
         }
@@ -175,14 +170,6 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
                     .proceedAsLeader(
                             call.invocation(), call.name(), leaderships.get(call.name()), token, admitted.run());
         });
-    }
-
-    private void failed(LeaderOnlyCall call, long token, Throwable failure) {
-        preparations
-                .get()
-                .get(call.name())
-                .undeclaredResources()
-                .workFailed(call.describe(), leaderships.get(call.name()), token, failure);
     }
 
     /** A proxy refuses null for a primitive result, although a timer ignores it. */

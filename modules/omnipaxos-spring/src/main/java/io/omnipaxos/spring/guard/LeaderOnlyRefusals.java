@@ -65,6 +65,13 @@ final class LeaderOnlyRefusals {
         if (!byTimer) {
             unrecordedTimers.refused(method);
         }
+        if (QuartzStore.isShared(arguments)) {
+            calls.get().add(Outcome.REJECTED);
+            throw new NotLeaderException(
+                    method + " did not run, and no other node runs it: " + message + ". The Quartz job store is"
+                            + " clustered, so each run is already assigned to one node: remove @LeaderOnly from the job",
+                    null);
+        }
         if (!byTimer && call.method().otherwiseFor(arguments) != Otherwise.SKIP) {
             calls.get().add(Outcome.REJECTED);
             NotLeaderException rejected = new NotLeaderException(
@@ -74,57 +81,12 @@ final class LeaderOnlyRefusals {
             throw rejected;
         }
         calls.get().add(Outcome.SKIPPED);
-        if (!byTimer) {
-            warnOfLostWork(call, method, refusal);
-        }
-        logSkipped(
-                method, message, QuartzStore.isShared(arguments), call.method().runner());
-    }
-
-    private void warnOfLostWork(LeaderOnlyCall call, String method, Refusal refusal) {
-        boolean stale = refusal.reason == Reason.EARLIER_TOKEN;
-        if (stale && isDue("earlier", method)) {
+        LOGGER.debug("Skipped {}: {}", method, message);
+        if (!byTimer && refusal.reason == Reason.EARLIER_TOKEN && isDue("earlier", method)) {
             LOGGER.warn(
                     "Skipped {} although this node leads, because its caller has the token of an earlier leadership. If the"
                             + " caller is a recurring task, such as a Flux.interval or a polling loop, it is skipped each time:"
                             + " start it within WorkContext.empty().wrap(...), or stop it when the leadership ends",
-                    method);
-        } else if (!stale && call.method().skippedForTimers() && isDue("direct", method)) {
-            LOGGER.warn(
-                    "Skipped a direct call of {}, and no other node runs it instead: {}. To run the job from any node, call"
-                            + " ScheduledJobs.requestRun. To let the call fail, use @LeaderOnly(otherwise = REJECT). To send a"
-                            + " request to the leader, put @LeaderOnly(otherwise = FORWARD) on its handler method. If every node"
-                            + " makes this call, state otherwise = SKIP",
-                    method,
-                    refusal.refused.getMessage());
-        }
-    }
-
-    /** Logs each skipped call, at a level that depends on whether another node runs it. */
-    private static void logSkipped(String method, String reason, boolean clusteredQuartz, boolean runner) {
-        if (clusteredQuartz) {
-            LOGGER.warn(
-                    "Skipped {}, and no other node runs it: {}. The Quartz job store is clustered, so each run"
-                            + " is already assigned to one node: remove @LeaderOnly from the job",
-                    method,
-                    reason);
-        } else if (runner) {
-            LOGGER.info(
-                    "Skipped {}: {}. In a rolling update, no node runs a leader-only runner: use @RunOnce for work"
-                            + " that one node must do",
-                    method,
-                    reason);
-        } else {
-            LOGGER.debug("Skipped {}: {}", method, reason);
-        }
-    }
-
-    void warnOfOverlap(String method) {
-        if (isDue("overlap", method)) {
-            LOGGER.warn(
-                    "A direct call of {} overlaps a scheduled run, because @LeaderOnly is not a lock, and preventOverlap applies only to"
-                            + " runs. Call ScheduledJobs.requestRun instead, or add @Exclusive to refuse the second call."
-                            + " Ignore this if the method has a lock of its own",
                     method);
         }
     }

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -50,6 +51,11 @@ public final class LeaderOnlyRules {
     /** Returns the leader-only scheduled methods of a class, selected in the same way as Spring selects scheduled methods. */
     public List<ScheduledMethod> scheduled(Class<?> type) {
         return isCandidate(type) ? SCHEDULED.get(ClassUtils.getUserClass(type)) : List.of();
+    }
+
+    /** Returns the unresolved {@code name} attributes of the leader-only methods of a class. */
+    public Stream<String> names(Class<?> type) {
+        return isCandidate(type) ? of(type).leaderOnly().stream().map(of(type)::name) : Stream.empty();
     }
 
     /** Whether a class has leader-only methods that receive messages. */

@@ -81,16 +81,7 @@ public final class LeaderOnlyVerifier implements SmartInitializingSingleton {
         }
         if (!guarded.isEmpty() && guarded.faults().isEmpty()) {
             unguarded(beanName, type).ifPresent(faults::add);
-            guarded.leaderOnlySelfCalls()
-                    .forEach((caller, called) -> LOGGER.warn(
-                            "{}.{}() calls the leader-only method {}() of its own object. This self-invocation"
-                                    + " bypasses the proxy and runs on every node: call {}() through another bean,"
-                                    + " or within {}",
-                            type.getName(),
-                            caller,
-                            called,
-                            called,
-                            Guard.LEADER_ONLY.alternative));
+            faults.addAll(guarded.leaderOnlySelfCalls());
         }
     }
 

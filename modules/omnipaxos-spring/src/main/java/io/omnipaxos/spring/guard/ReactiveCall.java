@@ -2,6 +2,7 @@ package io.omnipaxos.spring.guard;
 
 import io.omnipaxos.internal.async.Coroutines;
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.propagation.WorkContextAccessor;
@@ -157,6 +158,9 @@ final class ReactiveCall {
     }
 
     private Flux<Object> run(GuardedCall admitted, Surrounding surrounding) {
+        if (CurrentTransaction.SUPPORTED) {
+            ReactiveTransactions.join(admitted, surrounding.subscriber());
+        }
         GuardedCall call = execution.isCoroutine()
                 ? new CoroutineCall(admitted, invocation, execution, surrounding.subscriber())
                 : admitted;

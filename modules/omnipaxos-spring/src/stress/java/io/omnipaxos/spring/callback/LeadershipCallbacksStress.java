@@ -54,7 +54,7 @@ public final class LeadershipCallbacksStress {
 
         @Actor
         public void register() {
-            callbacks.register(List.of(new Callback(CallbackKind.ELECTED, "bean", this, ELECTED, 0, "", false)));
+            callbacks.register(List.of(new Callback(CallbackKind.ELECTED, "bean", this, ELECTED, 0, "", false, true)));
         }
 
         @Actor

@@ -34,19 +34,19 @@ class BlockedStartTests {
 
     @Test
     void otherMembersFollowTheLeadershipAndTheLateOneStopsWhenItHasStarted() {
-        LifecycleGroup group = new LifecycleGroup(FakeLeadership::new, () -> true, threads);
+        LifecycleGroup group = new LifecycleGroup("", FakeLeadership::new, () -> true, threads);
         group.add(member("poller", 1, polls, () -> {}));
         group.add(member("feed", 2, feeds, this::connect));
         CompletableFuture<Void> started = CompletableFuture.runAsync(() -> group.elected(TENURE), threads);
         connecting.join();
 
-        assertThat(CompletableFuture.runAsync(() -> group.revoked(TENURE, "lost"), threads))
+        assertThat(CompletableFuture.runAsync(() -> listenerOf(group).revoked(TENURE, "lost"), threads))
                 .succeedsWithin(Duration.ofMinutes(1));
         assertThat(polls).isFalse();
         assertThat(group.problems().map(ComponentProblem::description)).containsExactly("The start of feed");
         group.elected(TENURE);
         assertThat(polls).isTrue();
-        group.revoked(TENURE, "lost");
+        listenerOf(group).revoked(TENURE, "lost");
         connected.complete(null);
         started.join();
 
@@ -105,10 +105,10 @@ class BlockedStartTests {
 
     @Test
     void membersFollowEachSuspensionWhileAnElectedCallbackRuns() {
-        LifecycleGroup group = new LifecycleGroup(FakeLeadership::new, () -> true, threads);
+        LifecycleGroup group = new LifecycleGroup("", FakeLeadership::new, () -> true, threads);
         group.add(member("poller", 1, polls, () -> {}));
         ManualCallbacks callbacks = new ManualCallbacks();
-        callbacks.add(group);
+        callbacks.add(listenerOf(group));
         callbacks.add(new LeadershipListener() {
             @Override
             public void elected(Tenure tenure) {
@@ -134,12 +134,12 @@ class BlockedStartTests {
     @Test
     void aResumptionStartsOnlyThePhasesUpToAStartThatIsStillRunning() {
         AtomicBoolean consumes = new AtomicBoolean();
-        LifecycleGroup group = new LifecycleGroup(FakeLeadership::new, () -> true, threads);
+        LifecycleGroup group = new LifecycleGroup("", FakeLeadership::new, () -> true, threads);
         group.add(member("poller", 1, polls, () -> {}));
         group.add(member("feed", 2, feeds, this::connect));
         group.add(member("consumer", 3, consumes, () -> {}));
         ManualCallbacks callbacks = new ManualCallbacks();
-        callbacks.add(group);
+        callbacks.add(listenerOf(group));
         callbacks.elect(TENURE);
         connecting.join();
         callbacks.suspend();
@@ -165,5 +165,21 @@ class BlockedStartTests {
     private static Member member(String name, int phase, AtomicBoolean running, Runnable beforeStart) {
         return new Member(name, phase, () -> running.set(true), () -> running.set(false), running::get, () -> false)
                 .beforeStart(beforeStart);
+    }
+
+    /** Calls the group as its annotations demand. */
+    private static LeadershipListener listenerOf(LifecycleGroup group) {
+        return new LeadershipListener() {
+            @Override
+            public void elected(Tenure tenure) {
+                group.elected(tenure);
+            }
+
+            @Override
+            public void revoked(Tenure tenure, String reason) {
+                group.beginStop();
+                group.awaitStop();
+            }
+        };
     }
 }

@@ -15,7 +15,7 @@ public final class ManualCallbacks {
     private final LeadershipLog log = new LeadershipLog("");
     private final Listeners listeners = new Listeners(log);
     private final CallbackQueue queue =
-            new CallbackQueue(new SimpleAsyncTaskExecutor(), ticks::add, Duration.ofSeconds(1), log);
+            new CallbackQueue(new SimpleAsyncTaskExecutor(), ticks::add, Duration.ofSeconds(1), log, null);
 
     public void add(LeadershipListener listener) {
         listeners.add(listener, null);

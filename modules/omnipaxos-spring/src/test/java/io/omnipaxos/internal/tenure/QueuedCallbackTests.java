@@ -127,7 +127,7 @@ class QueuedCallbackTests {
     }
 
     private CallbackQueue queue(Executor executor) {
-        return new CallbackQueue(executor, ticks::add, Duration.ofSeconds(1), new LeadershipLog(""));
+        return new CallbackQueue(executor, ticks::add, Duration.ofSeconds(1), new LeadershipLog(""), null);
     }
 
     private void elect(CallbackQueue queue, long token) {

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,8 +39,6 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -290,17 +287,12 @@ class CallbackTests {
 
     /** It would not run before something else uses the bean. */
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void warnsOfScheduledWorkInABeanOfOneLeadership(CapturedOutput output) {
+    void refusesScheduledWorkInABeanOfOneLeadership() {
         contextRunner
                 .withInitializer(TestBeans.bean(Poller.class, definition -> definition.setScope(TenureScope.NAME)))
                 .withBean("singleton", Poller.class)
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output.getOut().lines().filter(line -> line.contains("does not run in a leadership")))
-                .singleElement()
-                .asString()
-                .contains("Poller.poll()");
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasMessageContaining("Poller.poll() is @Scheduled in a bean of @LeadershipScope"));
     }
 
     static class Poller {

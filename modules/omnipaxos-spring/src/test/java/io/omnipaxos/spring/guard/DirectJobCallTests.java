@@ -13,10 +13,7 @@ import io.omnipaxos.spring.propagation.PropagationPostProcessor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -28,44 +25,36 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import reactor.core.publisher.Mono;
 
-@ExtendWith(OutputCaptureExtension.class)
 class DirectJobCallTests {
-
-    private static final String WARNING = "Skipped a direct call of";
 
     private final ApplicationContextRunner follower = new ApplicationContextRunner()
             .withUserConfiguration(GuardConfiguration.class, Follower.class)
             .withBean(Jobs.class);
 
     @Test
-    void timersAreSkippedSilently(CapturedOutput output) {
+    void timersAreSkipped() {
         follower.run(context -> {
             fireTimers(context);
 
             LeaderOnlyCalls calls = context.getBean(LeaderOnlyCalls.class);
             assertThat(calls.count(LeaderOnlyCalls.Outcome.SKIPPED)).isEqualTo(6);
             assertThat(calls.count(LeaderOnlyCalls.Outcome.REJECTED)).isZero();
-            assertThat(output).doesNotContain(WARNING);
         });
     }
 
     @Test
-    void directCallWarnsOnceAndNamesTheAlternatives(CapturedOutput output) {
+    void directCallIsRejectedUnlessItIsToBeSkipped() {
         follower.run(context -> {
             Jobs jobs = context.getBean(Jobs.class);
-            for (int call = 0; call < 3; call++) {
-                jobs.run();
-                jobs.async();
-                jobs.reactive().block();
-                jobs.skipped();
-            }
 
-            assertThat(output.getAll())
-                    .containsOnlyOnce(WARNING + " Jobs.run()")
-                    .containsOnlyOnce(WARNING + " Jobs.async()")
-                    .containsOnlyOnce(WARNING + " Jobs.reactive()")
-                    .doesNotContain(WARNING + " Jobs.skipped()")
-                    .contains("ScheduledJobs.requestRun", "otherwise = REJECT", "otherwise = FORWARD");
+            assertThatThrownBy(jobs::run).isInstanceOf(NotLeaderException.class);
+            assertThatThrownBy(jobs.reactive()::block).isInstanceOf(NotLeaderException.class);
+            jobs.async();
+            jobs.skipped();
+
+            LeaderOnlyCalls calls = context.getBean(LeaderOnlyCalls.class);
+            assertThat(calls.count(LeaderOnlyCalls.Outcome.REJECTED)).isEqualTo(3);
+            assertThat(calls.count(LeaderOnlyCalls.Outcome.SKIPPED)).isOne();
         });
     }
 
@@ -88,11 +77,12 @@ class DirectJobCallTests {
     }
 
     @Test
-    void callDuringTheSubscriptionOfAnotherScheduledMethodIsDirect(CapturedOutput output) {
+    void callDuringTheSubscriptionOfAnotherScheduledMethodIsDirect() {
         follower.withBean(ReactiveCaller.class).run(context -> {
             fireTimers(context);
 
-            assertThat(output).contains(WARNING + " Jobs.run()", WARNING + " Jobs.reactive()");
+            assertThat(context.getBean(LeaderOnlyCalls.class).count(LeaderOnlyCalls.Outcome.REJECTED))
+                    .isEqualTo(2);
         });
     }
 
@@ -146,7 +136,10 @@ class DirectJobCallTests {
 
         @Scheduled(cron = "@daily")
         Mono<Void> both() {
-            return Mono.fromRunnable(jobs::run).then(Mono.defer(jobs::reactive));
+            return Mono.fromRunnable(jobs::run)
+                    .onErrorComplete()
+                    .then(Mono.defer(jobs::reactive))
+                    .onErrorComplete();
         }
     }
 

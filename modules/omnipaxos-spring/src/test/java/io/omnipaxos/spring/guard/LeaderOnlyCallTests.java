@@ -136,11 +136,11 @@ class LeaderOnlyCallTests {
     }
 
     @Test
-    void skipsScheduledMethodsByItself() {
+    void rejectsADirectCallOfAScheduledMethod() {
         leadership.follow(3);
 
         contextRunner.run(context -> {
-            context.getBean(Work.class).scheduled();
+            assertThatExceptionOfType(NotLeaderException.class).isThrownBy(context.getBean(Work.class)::scheduled);
             assertThat(context.getBean(Work.class).done()).isEmpty();
         });
     }

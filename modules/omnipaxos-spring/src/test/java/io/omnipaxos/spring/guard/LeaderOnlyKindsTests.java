@@ -18,6 +18,9 @@ import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LeaderElectedEvent;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderRevokedEvent;
+import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.spring.OnLeaderChanged;
+import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.node.BeanLeadership;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -25,7 +28,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.quartz.ClusteredRun;
 import org.quartz.Job;
 import org.quartz.JobExecutionContext;
@@ -38,15 +40,17 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalEventListener;
 
 /** What {@code @LeaderOnly} does on a follower to the kinds of methods that Spring calls. */
 class LeaderOnlyKindsTests {
@@ -88,13 +92,13 @@ class LeaderOnlyKindsTests {
             done.add("order");
         }
 
-        @LeaderOnly
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
         @EventListener
         void on(ContextRefreshedEvent event) {
             done.add("refreshed");
         }
 
-        @LeaderOnly
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
         @EventListener(ContextRefreshedEvent.class)
         String refreshed() {
             return "an event of its own";
@@ -140,19 +144,16 @@ class LeaderOnlyKindsTests {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void runnersAndQuartzJobsAreSkipped(CapturedOutput output) {
+    void runnersAndQuartzJobsAreSkippedUnlessTheirStoreIsClustered() {
         follower.withBean(Runner.class).withBean(ArgumentsRunner.class).run(context -> {
             context.getBean(CommandLineRunner.class).run("import");
             context.getBean(ApplicationRunner.class).run(new DefaultApplicationArguments());
             context.getBean(Runner.class).execute(new JobExecutionContext() {});
-            assertThat(output).doesNotContain("no other node runs it");
-            context.getBean(Runner.class).execute(new ClusteredRun());
+            assertThatExceptionOfType(NotLeaderException.class)
+                    .isThrownBy(() -> context.getBean(Runner.class).execute(new ClusteredRun()))
+                    .withMessageContaining("remove @LeaderOnly from the job");
             assertThat(context.getBean(Done.class)).isEmpty();
         });
-        assertThat(output)
-                .contains("Skipped Runner.run()", "Skipped ArgumentsRunner.run()")
-                .contains("Skipped Runner.execute(), and no other node runs it");
     }
 
     /** On virtual threads each tick of a fast schedule has a thread of its own. */
@@ -191,7 +192,7 @@ class LeaderOnlyKindsTests {
     }
 
     static class Ticking {
-        @LeaderOnly
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
         @Scheduled(fixedRate = 1)
         public void tick() {}
     }
@@ -205,7 +206,7 @@ class LeaderOnlyKindsTests {
         }
 
         @Override
-        @LeaderOnly
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
         public void run(String... arguments) {
             done.add("run");
         }
@@ -334,7 +335,7 @@ class LeaderOnlyKindsTests {
     @LeaderOnly
     interface Orders extends OrdersApi {}
 
-    @LeaderOnly
+    @LeaderOnly(otherwise = LeaderOnly.Otherwise.SKIP)
     static class ArgumentsRunner implements ApplicationRunner {
 
         private final Done done;
@@ -435,30 +436,64 @@ class LeaderOnlyKindsTests {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void warnsOfCallsWithinOneObject(CapturedOutput output) {
-        follower.withBean(Calling.class).run(context -> {
-            assertThat(context).hasNotFailed();
-            assertThat(output.getOut().lines().filter(line -> line.contains("leader-only method")))
-                    .hasSize(3)
-                    .anyMatch(line -> line.contains("Calling.direct() calls the leader-only method work()"))
-                    .anyMatch(line -> line.contains("Calling.byWayOfAnother() calls the leader-only method work()"))
-                    .anyMatch(line -> line.contains("Calling.later() calls the leader-only method work()"));
+    void refusesCallsWithinOneObjectUnlessTheyBelongToTheSameLeadership() {
+        assertThat(faultsOf(Calling.class))
+                .hasSize(5)
+                .allMatch(fault -> fault.contains("Calling.work() is called by"))
+                .anyMatch(fault -> fault.contains("direct()"))
+                .anyMatch(fault -> fault.contains("byWayOfAnother()"))
+                .anyMatch(fault -> fault.contains("later()"))
+                .anyMatch(fault -> fault.contains("privateTimer()"))
+                .anyMatch(fault -> fault.contains("changed()"));
+    }
+
+    @Test
+    void refusesACallOfAJobWithinItsObjectThatCouldOverlapARun() {
+        assertThat(faultsOf(Books.class))
+                .singleElement()
+                .asString()
+                .contains("Books.bill() is called by closeBooks()", "preventOverlap = false");
+    }
+
+    static class Books {
+
+        @LeaderOnly
+        @Scheduled(cron = "@daily")
+        void bill() {}
+
+        @LeaderOnly(preventOverlap = false)
+        @Scheduled(cron = "@daily")
+        void remind() {}
+
+        @LeaderOnly
+        void closeBooks() {
+            bill();
+            remind();
+        }
+
+        @OnLeaderElected
+        void elected() {
+            bill();
+        }
+    }
+
+    private List<String> faultsOf(Class<?> bean) {
+        List<String> faults = new ArrayList<>();
+        follower.withBean(bean).run(context -> {
+            Throwable cause = NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure());
+            ((OmniPaxosStartupException) cause).faults().forEach(fault -> faults.add(fault.toString()));
         });
+        return faults;
     }
 
     /** As where a class above says when, and the bean says what. */
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void warnsOfCallsByInheritedMethods(CapturedOutput output) {
-        follower.withBean(Monthly.class).run(context -> {
-            assertThat(context).hasNotFailed();
-            assertThat(output.getOut().lines().filter(line -> line.contains("leader-only method")))
-                    .hasSize(3)
-                    .anyMatch(line -> line.contains("Monthly.tick() calls the leader-only method settle()"))
-                    .anyMatch(line -> line.contains("Monthly.byHand() calls the leader-only method settle()"))
-                    .anyMatch(line -> line.contains("Monthly.first() calls the leader-only method settle()"));
-        });
+    void refusesCallsByInheritedMethods() {
+        assertThat(faultsOf(Monthly.class))
+                .hasSize(3)
+                .anyMatch(fault -> fault.contains("Monthly.settle() is called by tick()"))
+                .anyMatch(fault -> fault.contains("Monthly.settle() is called by byHand()"))
+                .anyMatch(fault -> fault.contains("Monthly.settle() is called by first()"));
     }
 
     interface Repeated<T> {
@@ -512,32 +547,61 @@ class LeaderOnlyKindsTests {
 
     /** Spring calls them all the same. */
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void warnsOfWorkThatRunsEverywhereOrNowhere(CapturedOutput output) {
-        follower.withBean(Hidden.class)
-                .withBean(Revoked.class)
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output.getOut().lines().filter(line -> line.contains("runs on every node")))
+    void refusesWorkThatRunsEverywhereOrNowhere() {
+        assertThat(faultsOf(Hidden.class))
                 .hasSize(2)
-                .anyMatch(line -> line.contains("Hidden.privately()"))
-                .anyMatch(line -> line.contains("Hidden.inFamily()"));
-        assertThat(output).contains("Revoked.stop(LeaderRevokedEvent) never runs");
+                .anyMatch(fault -> fault.contains("Hidden.privately() would run on every node"))
+                .anyMatch(fault -> fault.contains("Hidden.inFamily() would run on every node"));
+        assertThat(faultsOf(Revoked.class))
+                .singleElement()
+                .asString()
+                .contains("Revoked.stop(LeaderRevokedEvent) would never run");
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void warnsOfStartupListenersThatARollingUpdateSkips(CapturedOutput output) {
-        follower.withBean(AtStartup.class).run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output.getOut().lines().filter(line -> line.contains("startups of a rolling update")))
-                .hasSize(2)
-                .allMatch(line -> line.contains("@RunOnce") && line.contains("@OnLeaderElected"))
-                .anyMatch(line -> line.contains("AtStartup.ready()"))
-                .anyMatch(line -> line.contains("AtStartup.onApplicationEvent("));
+    void refusesStartupWorkThatARollingUpdateSkips() {
+        assertThat(faultsOf(AtStartup.class))
+                .hasSize(3)
+                .allMatch(fault -> fault.contains("@RunOnce") && fault.contains("@LeaderOnly(otherwise = SKIP)"))
+                .anyMatch(fault -> fault.contains("AtStartup.ready()"))
+                .anyMatch(fault -> fault.contains("AtStartup.run("))
+                .anyMatch(fault -> fault.contains("AtStartup.onApplicationEvent("));
     }
 
-    static class AtStartup implements ApplicationListener<ContextRefreshedEvent> {
+    @Test
+    void refusesListenersWhoseRejectionNobodyWouldNotice() {
+        assertThat(faultsOf(Detached.class))
+                .hasSize(2)
+                .allMatch(fault -> fault.contains("@LeaderOnly(otherwise = REJECT)"))
+                .anyMatch(fault -> fault.contains("Detached.afterCommit("))
+                .anyMatch(fault -> fault.contains("Detached.later("));
+    }
+
+    static class Detached {
+
+        @LeaderOnly
+        @TransactionalEventListener
+        void afterCommit(OrderPlaced event) {}
+
+        @LeaderOnly
+        @Async
+        @EventListener
+        void later(OrderPlaced event) {}
+
+        @LeaderOnly
+        @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
+        void beforeCommit(OrderPlaced event) {}
+
+        @LeaderOnly(otherwise = LeaderOnly.Otherwise.REJECT)
+        @TransactionalEventListener
+        void intended(OrderPlaced event) {}
+    }
+
+    static class AtStartup implements ApplicationListener<ContextRefreshedEvent>, CommandLineRunner {
+
+        @Override
+        @LeaderOnly
+        public void run(String... arguments) {}
 
         @Override
         @LeaderOnly
@@ -563,7 +627,7 @@ class LeaderOnlyKindsTests {
     }
 
     @LeaderOnly
-    static final class Hidden {
+    static class Hidden {
 
         @Scheduled(fixedDelay = 1000)
         private void privately() {}
@@ -594,6 +658,21 @@ class LeaderOnlyKindsTests {
 
         @LeaderOnly
         void work() {}
+
+        @Scheduled(fixedDelay = 1000)
+        private void privateTimer() {
+            work();
+        }
+
+        @OnLeaderChanged
+        void changed() {
+            work();
+        }
+
+        @OnLeaderElected
+        void elected() {
+            work();
+        }
 
         /** It holds the leadership itself. */
         @LeaderOnly

@@ -81,6 +81,9 @@ public interface AdmittedWork extends Admission {
     /** Declares that this work ends only when a handover begins, so that it does not keep the leadership from being idle. */
     void markContinuous();
 
+    /** Sets whether this work waits for the elected callbacks, and has not begun. No drain waits for it meanwhile. */
+    void setWaiting(boolean waiting);
+
     /** Keeps all handovers from waiting for the work that this work has admitted in turn. That work keeps its token. */
     void abandonNestedWork();
 

@@ -5,8 +5,7 @@ public enum CallbackProgress {
     /** No callback is running or due. */
     IDLE,
     RUNNING,
-    /** The callbacks have been running for at least a second. */
-    SLOW,
+
     /** The running callback may never return. */
     OVERDUE
 }

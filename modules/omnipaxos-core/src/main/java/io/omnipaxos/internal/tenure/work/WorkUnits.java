@@ -4,7 +4,6 @@ import io.omnipaxos.internal.concurrent.Interrupter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkUnits {
 
-    /** The time for an open transaction. More could use up the time that other work and the process need to stop. */
-    private static final int LIMIT_TICKS = 3 * StoppableCall.TICKS_PER_SECOND;
+    /** An open transaction begins no further part on another thread this long before it is cut short. */
+    private static final long LAST_PART_MILLIS = 3000;
 
     /** The time from the end of a unit to the stop point. */
     private static final int GRACE_TICKS = StoppableCall.TICKS_PER_SECOND / 2;
-
-    /** A unit of this age may contain the task's whole loop. */
-    private static final long ENDLESS_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** For how long an interrupted task can still call the log. A loop may depend on the failure of such a call to end. */
     private static final long CLEANUP_NANOS = Duration.ofSeconds(1).toNanos();
@@ -40,7 +36,6 @@ public final class WorkUnits {
 
     private final StoppableCall call;
     private final LongSupplier nanoTime;
-    private final CompletableFuture<Void> unitEnded = new CompletableFuture<>();
 
     // Guarded by this.
     private final List<Unit> open = new ArrayList<>();
@@ -53,8 +48,7 @@ public final class WorkUnits {
     private @Nullable Runnable cancellation;
 
     private boolean hasStopPoint;
-    private boolean interruptedAfterUnit;
-    private boolean heldTransaction;
+
     private boolean endedUnitSinceStop;
 
     /** Whether the open units are about to be cut short, so that a further part of one might not finish. */
@@ -82,7 +76,7 @@ public final class WorkUnits {
         LOG_CALL
     }
 
-    private record Unit(Object key, Kind kind, BooleanSupplier hasEnded, Thread thread, long beganNanos) {}
+    private record Unit(Object key, Kind kind, BooleanSupplier hasEnded, Thread thread) {}
 
     private enum State {
         RUNNING,
@@ -111,7 +105,6 @@ public final class WorkUnits {
             state = State.ENFORCED;
             last = sent;
         }
-        unitEnded.complete(null);
         if (last != null) {
             last.end();
         }
@@ -160,7 +153,7 @@ public final class WorkUnits {
                 if (admitsPartOf(origin)) {
                     openedTick = ticks;
                 } else if (canWait && state == State.DEFERRED) {
-                    heldTransaction |= kind != Kind.CALL;
+
                     return null;
                 }
             }
@@ -176,9 +169,7 @@ public final class WorkUnits {
 
     /** A transaction that contains the loop of parallel workers does not end, so its parts must stop before it is cut short. */
     private boolean admitsPartOf(@Nullable Runnable origin) {
-        return !nearlyLate
-                && ticks <= LIMIT_TICKS
-                && open.stream().anyMatch(unit -> unit.key().equals(origin) && isOneRound(unit));
+        return !nearlyLate && open.stream().anyMatch(unit -> unit.key().equals(origin));
     }
 
     /**
@@ -207,28 +198,32 @@ public final class WorkUnits {
         return open.isEmpty() && cancellation == null && (!hasStopPoint || state == State.DEFERRED);
     }
 
+    /** Returns whether the task has been interrupted or cancelled, even if a client has cleared its interrupt status since. */
+    public synchronized boolean wasInterrupted() {
+        return state == State.INTERRUPTED || state == State.ENFORCED;
+    }
+
     /** Called before the task's own code checks its interrupt status. Sets that status if a stop is pending. */
     public synchronized void check() {
         if (awaitsCheck()) {
             hasStopPoint = true;
             if (state == State.DEFERRED) {
-                interruptCurrentThread(true);
+                interruptCurrentThread();
             }
         }
     }
 
-    private void interruptCurrentThread(boolean afterUnit) {
+    private void interruptCurrentThread() {
         state = State.INTERRUPTED;
         graceEndTick = 0;
-        interruptedAfterUnit |= afterUnit;
+
         Thread.currentThread().interrupt();
-        unitEnded.complete(null);
     }
 
     private synchronized void add(Object key, Kind kind, BooleanSupplier hasEnded) {
         open.removeIf(earlier -> earlier.hasEnded().getAsBoolean());
         openedTick = open.isEmpty() ? ticks : openedTick;
-        open.add(new Unit(key, kind, hasEnded, Thread.currentThread(), nanoTime.getAsLong()));
+        open.add(new Unit(key, kind, hasEnded, Thread.currentThread()));
     }
 
     private void open(Object key, Kind kind, BooleanSupplier hasEnded) {
@@ -272,7 +267,6 @@ public final class WorkUnits {
         if (due != null) {
             // Without the monitor, because it runs application code.
             due.run();
-            unitEnded.complete(null);
         }
     }
 
@@ -297,7 +291,7 @@ public final class WorkUnits {
         }
         state = State.INTERRUPTED;
         if (cancellation == null) {
-            interruptCurrentThread(oldest);
+            interruptCurrentThread();
         }
         return cancellation;
     }
@@ -325,31 +319,10 @@ public final class WorkUnits {
     private void interruptIfDue() {
         if (state == State.DEFERRED && open.isEmpty() && !isInGrace()) {
             state = State.INTERRUPTED;
-            interruptedAfterUnit |= graceEndTick > 0 && hasStopPoint && cancellation == null;
+
             sent = new Interrupter(call.thread());
             sent.interruptInBackground();
-            unitEnded.complete(null);
         }
-    }
-
-    /** Completes once the task has been interrupted or cancelled, after {@link #interruptBetweenUnits}. */
-    public CompletableFuture<Void> unitEnded() {
-        return unitEnded.copy();
-    }
-
-    /** Returns whether {@link #unitEnded} is complete, without creating a future that is retained until then. */
-    public boolean hasUnitEnded() {
-        return unitEnded.isDone();
-    }
-
-    /** Returns whether the interrupt may have hit a step that completes a unit, such as an acknowledgement. */
-    public synchronized boolean wasInterruptedAfterUnit() {
-        return interruptedAfterUnit;
-    }
-
-    /** Returns whether a worker had to wait before a transaction, for which it may already have taken a message. */
-    public synchronized boolean hasHeldTransaction() {
-        return heldTransaction;
     }
 
     /**
@@ -363,28 +336,14 @@ public final class WorkUnits {
         long limit = drainTimeout.toMillis() - reserve;
         long elapsed = ++ticks * StoppableCall.TICK.toMillis();
         boolean late = elapsed > limit;
-        nearlyLate = limit - elapsed < Math.min(LIMIT_TICKS * StoppableCall.TICK.toMillis(), limit / 2);
-        boolean overdue = !open.isEmpty()
-                && ticks - openedTick > LIMIT_TICKS
-                && open.stream().noneMatch(this::hasDrainTimeout);
-        boolean interrupts = state == State.DEFERRED && (late || overdue);
+        nearlyLate = limit - elapsed < Math.min(LAST_PART_MILLIS, limit / 2);
+        boolean interrupts = state == State.DEFERRED && late;
         if (interrupts) {
             state = State.INTERRUPTED;
             call.interrupt();
-            unitEnded.complete(null);
         }
         interruptIfDue();
         state = drainTimeout.isZero() ? State.ENFORCED : state;
         return interrupts && !open.isEmpty();
-    }
-
-    /** A call that contains the task's whole loop would delay each handover by the drain timeout. */
-    private boolean hasDrainTimeout(Unit unit) {
-        return unit.kind() == Kind.CALL && isOneRound(unit);
-    }
-
-    /** Whether a unit is not expected to contain the task's whole loop. */
-    private boolean isOneRound(Unit unit) {
-        return (hasStopPoint || endedNanos != null) && nanoTime.getAsLong() - unit.beganNanos() < ENDLESS_NANOS;
     }
 }

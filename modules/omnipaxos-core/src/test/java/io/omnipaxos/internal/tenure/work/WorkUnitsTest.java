@@ -131,61 +131,25 @@ class WorkUnitsTest {
     }
 
     @Test
-    void aFirstUnitIsInterruptedAfterThreeSeconds() {
-        WorkUnits.begin("checkpoint", Kind.LOG_CALL, () -> false);
-        WorkUnits.end("checkpoint");
-        WorkUnits.begin("loop", Kind.CALL, () -> false);
+    void aCheckAfterASwallowedInterruptStillEndsTheLoop() {
+        begin("first");
         units.interruptBetweenUnits();
+        WorkUnits.end("first");
 
-        tick(LIMIT_TICKS);
-        assertThat(units.interruptBetweenUnits()).isFalse();
-
-        tick(1);
-        awaitInterrupt();
-    }
-
-    @Test
-    void aTransactionHasThreeSecondsEvenIfItIsBusy() {
-        complete("first");
-        begin("second");
-        units.interruptBetweenUnits();
-
-        tick(LIMIT_TICKS);
-        assertThat(units.interruptBetweenUnits()).isFalse();
-
-        assertThat(units.tick(DRAIN)).as("cut short").isTrue();
-        awaitInterrupt();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(units.wasInterrupted()).isTrue();
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCallInALoopHasTheDrainTimeoutUntilItIsThirtySecondsOld(boolean checks) {
-        if (checks) {
-            units.check();
-        } else {
-            complete("first");
-        }
-        WorkUnits.begin("call", Kind.CALL, () -> false);
-        units.interruptBetweenUnits();
-
-        tick(10 * LIMIT_TICKS);
-        assertThat(units.interruptBetweenUnits()).isFalse();
-
-        nanos.addAndGet(TimeUnit.SECONDS.toNanos(30));
-        tick(1);
-        awaitInterrupt();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"TRANSACTION, 27, 30", "TRANSACTION, 10, 30", "CALL, 27, 250", "CALL, 10, 80"})
-    void onlyACallUsesTheDrainTimeout(Kind kind, int drainSeconds, int lastTick) {
+    @CsvSource({"TRANSACTION, 27, 250", "TRANSACTION, 10, 80", "CALL, 27, 250", "CALL, 10, 80"})
+    void aUnitOfAnyAgeUsesTheDrainTimeout(Kind kind, int drainSeconds, int lastTick) {
         Duration drain = Duration.ofSeconds(drainSeconds);
-        units.check();
         WorkUnits.begin("unit", kind, () -> false);
+        nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
         units.interruptBetweenUnits();
 
         IntStream.range(0, lastTick).forEach(tick -> units.tick(drain));
-        assertThat(units.unitEnded()).isNotDone();
+        assertThat(units.wasInterrupted()).isFalse();
 
         assertThat(units.tick(drain)).as("cut short").isTrue();
         awaitInterrupt();
@@ -204,11 +168,10 @@ class WorkUnitsTest {
         units.interruptBetweenUnits();
 
         tick(GRACE_TICKS);
-        assertThat(units.unitEnded()).isNotDone();
+        assertThat(units.wasInterrupted()).isFalse();
 
         tick(1);
         awaitInterrupt();
-        assertThat(units.wasInterruptedAfterUnit()).isTrue();
     }
 
     @Test
@@ -232,7 +195,6 @@ class WorkUnitsTest {
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(500));
 
         assertThat(units.interruptBetweenUnits()).isTrue();
-        assertThat(units.wasInterruptedAfterUnit()).isFalse();
     }
 
     @Test
@@ -248,7 +210,7 @@ class WorkUnitsTest {
         WorkUnits.begin("put", Kind.LOG_CALL, () -> false);
         WorkUnits.end("put");
 
-        assertThat(units.unitEnded()).isDone();
+        assertThat(units.wasInterrupted()).isTrue();
         assertThat(Thread.interrupted()).isTrue();
     }
 
@@ -289,7 +251,7 @@ class WorkUnitsTest {
         units.beginDelegated(Kind.TRANSACTION, true, true, null).run();
         second.run();
         tick(GRACE_TICKS);
-        assertThat(units.unitEnded()).isNotDone();
+        assertThat(units.wasInterrupted()).isFalse();
 
         tick(1);
         awaitInterrupt();
@@ -307,7 +269,7 @@ class WorkUnitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"27, 30, 60", "10, 30, 60", "4, 10, 20"})
+    @CsvSource({"27, 220, 250", "10, 50, 80", "4, 10, 20"})
     void thePartsOfATransactionStopInTimeToFinishBeforeItIsCutShort(int drainSeconds, int lastTick, int cutAfter) {
         Runnable transaction = stopInDelegatedTransaction();
         Duration drain = Duration.ofSeconds(drainSeconds);
@@ -319,24 +281,8 @@ class WorkUnitsTest {
 
         assertThat(beginPartOf(transaction)).isNull();
         IntStream.range(lastTick + 1, cutAfter).forEach(tick -> units.tick(drain));
-        assertThat(units.unitEnded()).isNotDone();
+        assertThat(units.wasInterrupted()).isFalse();
         assertThat(units.tick(drain)).as("cut short").isTrue();
-    }
-
-    @Test
-    void theWorkersWithinAnOldTransactionFinishTheirUnitsAndBeginNoOther() {
-        Runnable transaction = stopInDelegatedTransaction();
-        nanos.addAndGet(TimeUnit.SECONDS.toNanos(29));
-        Runnable part = beginPartOf(transaction);
-        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-
-        assertThat(beginPartOf(transaction)).isNull();
-        tick(LIMIT_TICKS);
-        part.run();
-        assertThat(units.unitEnded()).isNotDone();
-
-        tick(1);
-        awaitInterrupt();
     }
 
     @Test

@@ -63,7 +63,7 @@ class ContinuousWorkTests {
     }
 
     @Test
-    void tasksAndLifecycleBeansStopWhileACallbackIsStillWithinItsLimit() {
+    void tasksAndLifecycleBeansStartAfterASlowListenerAndStopWithTheLeadership() {
         try (TestCluster cluster = cluster(3, Relay.class, Poller.class, SlowListener.class)
                 .property("omnipaxos.callback.revoke-timeout", "10m")
                 .property("spring.lifecycle.timeout-per-shutdown-phase", "20m")
@@ -71,15 +71,17 @@ class ContinuousWorkTests {
             try {
                 long first = cluster.awaitLeader();
                 Work work = cluster.bean(first, Work.class);
-                await().until(() -> work.running.get() == 3);
+                await().until(() -> work.running.get() == 1);
+                work.warmedUp.complete(null);
+                await().until(() -> work.running.get() == 2);
 
                 cluster.isolate(first);
 
-                await().until(() -> work.running.get() == 1);
+                await().until(() -> work.running.get() == 0);
             } finally {
                 cluster.contexts()
                         .values()
-                        .forEach(context -> context.getBean(Work.class).release.complete(null));
+                        .forEach(context -> context.getBean(Work.class).warmedUp.complete(null));
             }
         }
     }
@@ -131,6 +133,7 @@ class ContinuousWorkTests {
     static class Work {
 
         final AtomicInteger running = new AtomicInteger();
+        final CompletableFuture<Void> warmedUp = new CompletableFuture<>();
         final CompletableFuture<Void> release = new CompletableFuture<>();
 
         void block() throws Exception {
@@ -177,7 +180,7 @@ class ContinuousWorkTests {
 
         @EventListener(LeaderElectedEvent.class)
         void warmUp() throws Exception {
-            work.block();
+            work.during(work.warmedUp::get);
         }
     }
 
@@ -189,7 +192,7 @@ class ContinuousWorkTests {
             work.during(work.release::join);
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         void halt() {
             work.release.complete(null);
         }

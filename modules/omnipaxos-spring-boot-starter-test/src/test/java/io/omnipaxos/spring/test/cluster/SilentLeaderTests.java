@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +34,9 @@ class SilentLeaderTests {
                 await().until(() ->
                         RUNS.get() > 1 || successor.find("mail").orElseThrow().waitingFor() != null);
                 assertThat(RUNS).hasValue(1);
-                await("the next run, once the node counts as silent").until(() -> RUNS.get() == 2);
+                await("the next run, once the node has been silent for 45 s")
+                        .atMost(Duration.ofMinutes(2))
+                        .until(() -> RUNS.get() == 2);
             } finally {
                 RELEASE.complete(null);
             }

@@ -408,7 +408,7 @@ class TestClusterTests {
             return revoked;
         }
 
-        @OnLeaderRevoked
+        @OnLeaderRevoked(stopsWork = true)
         void revoked() {
             revoked = true;
         }

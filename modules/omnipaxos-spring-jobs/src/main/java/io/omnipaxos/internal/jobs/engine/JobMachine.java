@@ -34,6 +34,9 @@ public final class JobMachine {
     /** A job that has a delay is not {@linkplain #assess assessed} before it has been behind for this long. */
     public static final long PATIENCE_MILLIS = 5000;
 
+    /** A refresh of the job's bean replaces its timers within this time. */
+    private static final long REFRESH_MILLIS = 2000;
+
     private final Step step = new Step();
     private final List<JobTimer> timers = new ArrayList<>();
     private final JobPolicy policy;
@@ -53,6 +56,9 @@ public final class JobMachine {
     private final JobAssessor assessor;
     private final JobSleep sleep;
 
+    /** When the last timer was removed, or {@link Schedule#NEVER} while there is one. */
+    private long timersEndedAt = Schedule.NEVER;
+
     /**
      * Creates a machine, or wakes a dormant one.
      *
@@ -68,7 +74,7 @@ public final class JobMachine {
         writer = new JobWriter(step, past);
         runs = new JobRuns(step, writer, policy.rerunInterrupted());
         otherLeaders = new OtherLeaders(step, policy, timers, past);
-        unfinished = new UnfinishedRuns(step, policy, tenure, runs);
+        unfinished = new UnfinishedRuns(step, policy, tenure, runs, timers);
         timeouts = new JobTimeouts(step, policy.timeout(), tenure, runs);
         planner = new JobPlanner(step, policy, tenure, pauses, writer, runs, unfinished, otherLeaders, timers);
         adoption = new JobAdoption(step, policy, tenure, writer, runs, unfinished, planner, timers, past);
@@ -137,6 +143,11 @@ public final class JobMachine {
     /** Takes note of an input on which the next tick acts. */
     private void note(Input input) {
         if (input instanceof Input.Declared declared) {
+            if (!policy.isKey() && tenure.isAdmitting() && step.view().now() - timersEndedAt > REFRESH_MILLIS) {
+                // As in Spring, the times of stopped timers do not run later.
+                planner.skipUntil(step.view().now());
+            }
+            timersEndedAt = Schedule.NEVER;
             timers.add(new JobTimer(
                     step,
                     declared.timer(),
@@ -349,6 +360,7 @@ public final class JobMachine {
         unfinished.follow(record);
         adoption.follow(record);
         timers.forEach(starter::followUnstarted);
+        timers.forEach(timer -> timer.vacateQueued(tenure.now()));
         runs.withdrawQueued(tenure);
         // A draining leader still defers the times of beans that the shutdown has cancelled.
         if (!tenure.isDraining() && !writer.isBusy() && timers.stream().anyMatch(JobTimer::isCancelled)) {
@@ -357,6 +369,7 @@ public final class JobMachine {
                     .toList();
             cancelled.forEach(JobTimer::withdraw);
             timers.removeAll(cancelled);
+            timersEndedAt = timers.isEmpty() ? tenure.now() : Schedule.NEVER;
         }
     }
 

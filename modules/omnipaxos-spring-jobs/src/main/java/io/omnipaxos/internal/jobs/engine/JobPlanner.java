@@ -44,6 +44,10 @@ final class JobPlanner {
     private long delayWriteBegunAt = Schedule.NEVER;
     private long slowWriteEndedAt = Schedule.LONG_AGO;
     private long claimWindow;
+    private boolean preventedOverlap;
+
+    /** The cron times up to here are skipped: they have run under another name of the job, or its timers were stopped. */
+    private long skippedUntil = Schedule.LONG_AGO;
 
     JobPlanner(
             Step step,
@@ -97,6 +101,15 @@ final class JobPlanner {
 
     /** The schedules with which this node adopts the job. */
     List<Declared> declare(JobRecord record) {
+        for (JobTimer timer : timers) {
+            ScheduleRecord known = record.schedule(timer.schedule().key());
+            if (known != null && known.cron() && timer.schedule().nextTime(known) <= tenure.now()) {
+                // A leader with a higher token than the record lacked this job, so one with the same schedule is its
+                // other name.
+                skipUntil(step.view()
+                        .lastTimeUnderOtherName(known.key(), record.turn().token()));
+            }
+        }
         Stream<Declared> own = timers.stream()
                 .filter(this::isRecorded)
                 .map(timer -> timer.declare(record, situation(timer, record), tenure.isColdStart()));
@@ -106,6 +119,10 @@ final class JobPlanner {
         return Stream.concat(own, former.declare(record).stream())
                 .map(schedule -> policy.isKey() ? declareForKey(schedule, record) : schedule)
                 .toList();
+    }
+
+    void skipUntil(long time) {
+        skippedUntil = Math.max(skippedUntil, time);
     }
 
     /** The record can be removed while the adoption is on its way, or may have been removed while this node was cut off. */
@@ -231,6 +248,14 @@ final class JobPlanner {
         if (passed != null) {
             runs.timesPassed(schedule.key());
             notices.add(new Notice.TimesPassed(passed, schedule.cron()));
+            if (!preventedOverlap
+                    && passed.reason() == PassedTimes.Reason.PREVIOUS_RUN
+                    && timers.stream()
+                            .anyMatch(timer ->
+                                    timer.spec().asynchronous() && timer.spec().awaitsWork())) {
+                preventedOverlap = true;
+                notices.add(new Notice.OverlapPrevented());
+            }
         } else if (nextTime != Schedule.NEVER
                 && adjustment.cursor() < schedule.cursor()
                 && nextTime - Schedule.CLOCK_TOLERANCE > Math.max(now, adjustment.cursor())) {
@@ -248,7 +273,7 @@ final class JobPlanner {
                 // The first start of a batch can follow the time, or its last deferral, by a part of the grace period.
                 () -> step.view().lastStartBefore(tenure.gapEnd() - policy.gracePeriod() / 2),
                 step.view().lastKeyStart(tenure.pid()),
-                policy.lockedElsewhere() ? otherLeaders.unservedUntil() : Schedule.LONG_AGO);
+                Math.max(skippedUntil, policy.lockedElsewhere() ? otherLeaders.unservedUntil() : Schedule.LONG_AGO));
     }
 
     private SharedTimes sharedTimes(JobRecord record, String key) {

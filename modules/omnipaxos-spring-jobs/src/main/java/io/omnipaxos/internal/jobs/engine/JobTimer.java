@@ -15,6 +15,9 @@ final class JobTimer {
     /** A claim that finds no thread within this time is returned, so that a crash or a handover cannot lose it. */
     private static final long MAX_UNSTARTED_MILLIS = 2000;
 
+    /** A call that its executor has not begun within this time may have been discarded, which only a later run reveals. */
+    private static final Duration MAX_QUEUED = Duration.ofSeconds(10);
+
     /** The way from a due time to a thread. Each constant names the phases that can follow it, apart from IDLE. */
     enum Phase {
         /** Nothing is due. Next: REQUESTED, or READY if the thread of a withdrawn request arrives. */
@@ -60,7 +63,7 @@ final class JobTimer {
     private @Nullable Claim scheduled;
     private long scheduledUntil = Schedule.LONG_AGO;
     private boolean punctual;
-    private boolean hasOverlapped;
+
     private long lastUnrecorded = Schedule.LONG_AGO;
     private long lastCatchUp = Schedule.LONG_AGO;
 
@@ -342,13 +345,7 @@ final class JobTimer {
         if (phase == Phase.PLACED) {
             withdraw();
         }
-        if (!hasOverlapped
-                && !spec.asynchronous()
-                && spec.overlaps()
-                && occupants.stream().anyMatch(other -> !other.equals(run) && other.isWorking())) {
-            hasOverlapped = true;
-            step.emit(new Notice.RunsOverlap());
-        }
+
         Claim claim = run.claim();
         if (run.isRecorded() && claim.isScheduled() && !spec.overlaps()) {
             scheduled = claim;
@@ -371,6 +368,14 @@ final class JobTimer {
         if (run.claim().equals(scheduled)) {
             scheduledUntil = now;
         }
+    }
+
+    /** If such a call begins after all, it takes turns with the later ones. */
+    void vacateQueued(long now) {
+        List.copyOf(occupants).stream()
+                .filter(run -> run.state() == RunState.QUEUED
+                        && run.elapsed(step.view().nanos()).compareTo(MAX_QUEUED) >= 0)
+                .forEach(run -> vacate(run, now));
     }
 
     /** Called when a run changes. Frees the schedule for the next run, and adds a spare thread while an abandoned run holds one. */

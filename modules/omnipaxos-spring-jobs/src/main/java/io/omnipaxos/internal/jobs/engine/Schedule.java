@@ -108,7 +108,7 @@ public sealed interface Schedule permits CronSchedule, InstantSchedule, Periodic
      * @param pausedUntil when, as far as this node has seen, the latest pause ended
      * @param batchUntil until when other keys of the same job were started before the gap
      * @param lastKeyStart when this node last started any key of the same job
-     * @param runElsewhereUntil until when nodes without the job may have run the method under another lock
+     * @param runElsewhereUntil until when nodes without the job may have run the method, under another lock or name
      */
     record Context(
             JobRecord job,

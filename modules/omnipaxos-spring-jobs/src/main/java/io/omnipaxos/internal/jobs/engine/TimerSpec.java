@@ -24,6 +24,10 @@ public record TimerSpec(
         this(schedule, asynchronous, overlaps, restarts, defaultZone, false);
     }
 
+    boolean preventsOverlap() {
+        return awaitsWork || !(overlaps || asynchronous);
+    }
+
     TimerSpec with(Schedule other) {
         return new TimerSpec(other, asynchronous, overlaps, restarts, defaultZone, awaitsWork);
     }

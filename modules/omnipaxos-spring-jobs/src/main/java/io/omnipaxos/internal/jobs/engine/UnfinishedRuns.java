@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>while the run is at work on this node, or its node appends {@linkplain JobCommand.Start#signOfLife signs of life}. That node
  *       also applies the timeout and a cancellation;
  *   <li>briefly for the first sign of life, if the run's node is in contact;
+ *   <li>for 45 seconds without one, or until the run's timeout, unless that node is known to have restarted, or runs may overlap;
  *   <li>with {@code waitForUnfinished}, until the run's timeout or its cancellation.
  * </ul>
  *
@@ -37,10 +38,14 @@ final class UnfinishedRuns {
 
     private static final long SILENCE_MILLIS = SILENT_INTERVALS * SIGN_INTERVAL_MILLIS;
 
+    /** A silent node may be paused. Shorter than the default grace period, so that the wait costs no cron time. */
+    private static final long PAUSE_MILLIS = 45_000;
+
     private final Step step;
     private final JobPolicy policy;
     private final JobLeadership tenure;
     private final JobRuns runs;
+    private final List<JobTimer> timers;
 
     /** The latest sign of life of each run. */
     private final Map<Turn, Sign> signs = new LinkedHashMap<>();
@@ -51,6 +56,7 @@ final class UnfinishedRuns {
     private final Map<String, Long> ends = new HashMap<>();
 
     private long signedAt = Schedule.LONG_AGO;
+    private long lastSignAt = Schedule.LONG_AGO;
 
     /** When this leader last saw a run under another leadership. Its first sign of life follows the end of that leadership. */
     private long otherTokenLiveAt = Schedule.LONG_AGO;
@@ -85,7 +91,8 @@ final class UnfinishedRuns {
         }
     }
 
-    UnfinishedRuns(Step step, JobPolicy policy, JobLeadership tenure, JobRuns runs) {
+    UnfinishedRuns(Step step, JobPolicy policy, JobLeadership tenure, JobRuns runs, List<JobTimer> timers) {
+        this.timers = timers;
         this.step = step;
         this.policy = policy;
         this.tenure = tenure;
@@ -94,6 +101,7 @@ final class UnfinishedRuns {
 
     void signOfLife(RunRecord run, long at) {
         signs.put(run.id(), new Sign(run, at));
+        lastSignAt = step.view().now();
     }
 
     void logRead(Effect.ReadLog request, boolean available) {
@@ -236,7 +244,7 @@ final class UnfinishedRuns {
                 || (run.id().token() == tenure.token() && run.claim().node() == tenure.pid())) {
             return false;
         }
-        if (policy.waitForUnfinished() && now < deadline(run)) {
+        if ((policy.waitForUnfinished() && now < deadline(run)) || mayBePaused(run, now)) {
             return true;
         }
         boolean awaitsFirstSign = Math.abs(now - tenure.admittingSince()) < SILENCE_MILLIS
@@ -244,6 +252,19 @@ final class UnfinishedRuns {
         return tenure.isAdmitting()
                 && awaitsFirstSign
                 && step.view().isInContact(run.claim().node());
+    }
+
+    private boolean mayBePaused(RunRecord run, long now) {
+        View view = step.view();
+        long node = run.claim().node();
+        boolean restarted =
+                view.isInContact(node) && !view.isAliveSince(node, run.claim().startedAt());
+        return tenure.isAdmitting()
+                && node != tenure.pid()
+                && !restarted
+                && timers.stream().anyMatch(timer -> timer.spec().preventsOverlap())
+                && Math.abs(now - Math.max(tenure.admittingSince(), lastSignAt)) < PAUSE_MILLIS
+                && (policy.timeout().isZero() || now < deadline(run));
     }
 
     /** Whether a run without a result belongs to another leadership that has not ended. */

@@ -49,6 +49,9 @@ public interface View {
     /** When a run of any job last started before a time. For a key, only the keys of its job count. */
     long lastStartBefore(long time);
 
+    /** The latest time of a schedule that a leader with a higher token has started for a job that this node does not declare. */
+    long lastTimeUnderOtherName(String schedule, long afterToken);
+
     // The job's leadership
 
     /** Whether this node admits work. */
@@ -61,7 +64,7 @@ public interface View {
     @Nullable
     Grant grant();
 
-    /** Whether this job must start no run although the token admits work: its bean is preparing, or a handover waits for its runs. */
+    /** Whether this job must start no run although the token admits work: the elected callbacks have not returned, or a handover waits for its runs. */
     boolean isHeldBack(long token);
 
     LeaseState leaseState(long token);

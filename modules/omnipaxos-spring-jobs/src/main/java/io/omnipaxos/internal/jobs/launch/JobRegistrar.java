@@ -3,6 +3,7 @@ package io.omnipaxos.internal.jobs.launch;
 import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
 
 import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.checks.Refusal;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.CronSchedule;
 import io.omnipaxos.internal.jobs.engine.PeriodicSchedule;
@@ -86,9 +87,15 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
      * A method that is a job.
      *
      * @param zone of a cron expression; null for that of the scheduler's clock
+     * @param mayBeSkipped whether the application accepts that no node runs it at startup
      */
     public record Declaration(
-            JobOptions options, Method method, @Nullable ZoneId zone, boolean asynchronous, boolean preventsOverlap)
+            JobOptions options,
+            Method method,
+            @Nullable ZoneId zone,
+            boolean asynchronous,
+            boolean preventsOverlap,
+            boolean mayBeSkipped)
             implements Declarer {
 
         @Override
@@ -137,25 +144,24 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
 
     @Override
     public @Nullable ScheduledTask scheduleOneTimeTask(OneTimeTask task) {
-        warnOfStartupJob(task.getInitialDelayDuration());
+        refuseStartupJob(task.getInitialDelayDuration());
         return super.scheduleOneTimeTask(task);
     }
 
     /** With an endless initial delay, a method is meant to run only on request. */
-    private void warnOfStartupJob(Duration initialDelay) {
-        if (declaring.get() instanceof Declaration leaderOnly && initialDelay.compareTo(MAX_PERIOD) <= 0) {
-            LOGGER.warn(
-                    "The leader-only method {} is scheduled once after the start, or with a period of over a year. A rolling update"
-                            + " usually does not run it, because each node starts as a follower. To run it once per deployment, replace"
-                            + " @LeaderOnly with @RunOnce, and put the application's version into the id",
-                    leaderOnly.options().name());
+    private void refuseStartupJob(Duration initialDelay) {
+        if (declaring.get() instanceof Declaration job
+                && initialDelay.compareTo(MAX_PERIOD) <= 0
+                && !job.mayBeSkipped()) {
+            throw new OmniPaxosStartupException(
+                    List.of(Refusal.atStartup(job.options().name())));
         }
     }
 
     private @Nullable ScheduledTask schedule(Task task, Supplier<@Nullable ScheduledTask> registration) {
         if (task instanceof IntervalTask periodic
                 && periodic.getIntervalDuration().compareTo(MAX_PERIOD) > 0) {
-            warnOfStartupJob(periodic.getInitialDelayDuration());
+            refuseStartupJob(periodic.getInitialDelayDuration());
         }
         Declarer declared = declaring.get();
         declaring.remove();

@@ -120,10 +120,11 @@ final class NoticeLog {
                     job.name(),
                     renewal.above(),
                     renewal.token());
-        } else if (notice instanceof Notice.RunsOverlap) {
+
+        } else if (notice instanceof Notice.OverlapPrevented) {
             log.warn(
-                    "Runs of the job {} overlap, because its scheduler starts a thread for each, as Spring does with virtual threads. To skip"
-                            + " a time while a run continues, use @LeaderOnly(preventOverlap = true)",
+                    "The @Async job {} skips the times that pass during a run. If each time must run, and runs may overlap, use"
+                            + " @LeaderOnly(preventOverlap = false)",
                     job.name());
         } else if (notice instanceof Notice.RunNotRecorded) {
             log.warn(

@@ -20,10 +20,15 @@ public interface JobScope {
     /** See {@link View#lastStartBefore}. */
     long lastStartBefore(long time);
 
+    /** See {@link View#lastTimeUnderOtherName}. */
+    default long lastTimeUnderOtherName(String schedule, long afterToken) {
+        return Schedule.LONG_AGO;
+    }
+
     /** Makes this node a preferred one for the job's name. */
     default void preferName() {}
 
-    /** Returns whether the elected callbacks of the job's bean have yet to return. */
+    /** Returns whether the elected callbacks of the job's leadership have yet to return. */
     default boolean isPreparing(WorkOwner leadership, long token) {
         return false;
     }

@@ -76,6 +76,11 @@ final class JobView implements View {
     }
 
     @Override
+    public long lastTimeUnderOtherName(String schedule, long afterToken) {
+        return job.scope().lastTimeUnderOtherName(schedule, afterToken);
+    }
+
+    @Override
     public boolean isLeader() {
         return LeadershipView.of(job.leadership()).admitsWork();
     }

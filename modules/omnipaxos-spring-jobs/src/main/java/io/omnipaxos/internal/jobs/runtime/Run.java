@@ -221,10 +221,12 @@ public final class Run {
         if (state == RunState.CLAIMED) {
             return state;
         }
+        // First, because a call leaves its queue by beginning to work, without the lock of this run.
+        boolean queued = anyCall(RunCall::isQueued);
         if (expectsCalls || isWorking()) {
             return RunState.RUNNING;
         }
-        if (anyCall(RunCall::isQueued)) {
+        if (queued) {
             return RunState.QUEUED;
         }
         boolean neverCalled = !calls.isEmpty() && calls.stream().allMatch(RunCall::wasRefused);

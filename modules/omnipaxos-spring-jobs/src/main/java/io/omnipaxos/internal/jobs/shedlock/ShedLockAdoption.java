@@ -95,7 +95,9 @@ public final class ShedLockAdoption {
         boolean asynchronous = CallFollower.follow(method, bean);
         return task -> {
             JobOptions options = tryToAdopt(locked, task);
-            return options == null ? null : new JobRegistrar.Declaration(options, method, zone, asynchronous, false);
+            return options == null
+                    ? null
+                    : new JobRegistrar.Declaration(options, method, zone, asynchronous, false, true);
         };
     }
 

@@ -7,39 +7,31 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
-import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import reactor.core.publisher.Mono;
 
 /** An application that starts or stops a job without {@link ScheduledJobs}. */
-@ExtendWith(OutputCaptureExtension.class)
-class JobControlWarningTests {
+class JobControlTests {
 
+    private static final Duration A_MOMENT = Duration.ofMillis(300);
     private static final String RARELY = "0 0 0 29 2 *";
-    private static final String OVERLAP = "overlaps a scheduled run";
 
     private ConfigurableApplicationContext context;
     private Imports imports;
@@ -60,62 +52,65 @@ class JobControlWarningTests {
     }
 
     @Test
-    void directCallsDuringARunWarnOnce(CapturedOutput output) {
+    void directCallsWaitForARun() {
         beginRun("imports.load");
 
-        imports.load().subscribe();
-        imports.load().subscribe();
-
-        assertThat(imports.calls()).isEqualTo(3);
-        assertThat(output).containsOnlyOnce("Imports.load() " + OVERLAP).contains("requestRun", "@Exclusive");
-    }
-
-    @Test
-    void aRunDuringADirectCallWarns(CapturedOutput output) {
-        imports.load().subscribe();
-
-        beginRun("imports.load");
-
-        assertThat(output).contains(OVERLAP);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCallFromAnotherJobWarnsOnlyDuringARun(boolean isRunning, CapturedOutput output) {
-        if (isRunning) {
-            beginRun("imports.load");
-        }
-
-        beginRun("nightly.all");
-
-        assertThat(output.getAll().contains(OVERLAP)).isEqualTo(isRunning);
-    }
-
-    @Test
-    void callsThatAreLockedOrTakeTurnsAreQuiet(CapturedOutput output) {
-        beginRun("imports.locked");
-        imports.locked();
-        imports.load().subscribe();
+        CompletableFuture<?> first = imports.load().toFuture();
+        CompletableFuture<?> second = imports.load().toFuture();
+        await().during(A_MOMENT).until(() -> imports.calls() == 1);
         imports.finish();
-        beginRun("imports.load");
 
-        assertThat(output).doesNotContain(OVERLAP);
+        CompletableFuture.allOf(first, second).join();
+        assertThat(imports.calls()).isEqualTo(3);
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 0", "12, 1"})
-    void restartedTimersWarnUnlessTheBeanWasOnlyRefreshed(long seconds, int warnings, CapturedOutput output) {
+    @Test
+    void aRunWaitsForADirectCall() {
+        imports.load().subscribe();
+
+        context.getBean(ScheduledJobs.class).requestRun("imports.load").join();
+        await().during(A_MOMENT).until(() -> imports.calls() == 1);
+        imports.finish();
+
+        await().until(() -> imports.calls() == 2);
+    }
+
+    @Test
+    void aCancelledCallGivesUpItsTurn() {
+        imports.load().subscribe();
+        imports.load().subscribe().dispose();
+        imports.finish();
+
+        beginRun("imports.load");
+
+        assertThat(imports.calls()).isEqualTo(2);
+    }
+
+    @Test
+    void aMethodWithALockDoesNotWait() {
+        beginRun("imports.locked");
+
+        imports.locked();
+
+        assertThat(imports.calls()).isOne();
+    }
+
+    @Test
+    void theTimesOfStoppedTimersAreSkipped() {
         var processor = context.getBean(ScheduledAnnotationBeanPostProcessor.class);
-        ThreadPoolTaskScheduler scheduler = context.getBean(ThreadPoolTaskScheduler.class);
-        scheduler.setClock(Clock.fixed(Instant.now(), ZoneOffset.UTC));
+        ScheduledJobs jobs = context.getBean(ScheduledJobs.class);
+        Feed feed = context.getBean(Feed.class);
+        await().until(() -> !feed.times().isEmpty());
 
-        processor.postProcessBeforeDestruction(imports, "imports");
-        scheduler.setClock(Clock.offset(scheduler.getClock(), Duration.ofSeconds(seconds)));
-        processor.postProcessAfterInitialization(imports, "imports");
+        processor.postProcessBeforeDestruction(feed, "feed");
+        Instant stopped = Instant.now();
+        await().until(() -> Instant.now().isAfter(stopped.plusSeconds(4)));
+        Instant started = Instant.now();
+        processor.postProcessAfterInitialization(feed, "feed");
 
-        assertThat(output.getAll().lines().filter(line -> line.contains("timers of the job imports.load")))
-                .hasSize(warnings)
-                .allMatch(line -> line.contains("ScheduledJobs.pause"));
+        await().until(() -> feed.times().stream().anyMatch(started::isBefore));
+        assertThat(feed.times()).noneMatch(time -> time.isAfter(stopped.plusSeconds(1)) && time.isBefore(started));
+        assertThat(jobs.record("feed.poll").totals().skipped()).isPositive();
     }
 
     private void beginRun(String job) {
@@ -129,7 +124,7 @@ class JobControlWarningTests {
         private final AtomicInteger calls = new AtomicInteger();
         private final CompletableFuture<Void> result = new CompletableFuture<>();
 
-        @LeaderOnly(preventOverlap = true)
+        @LeaderOnly
         @Scheduled(cron = RARELY)
         Mono<Void> load() {
             return Mono.fromRunnable(calls::incrementAndGet).then(Mono.fromFuture(result));
@@ -152,18 +147,18 @@ class JobControlWarningTests {
         }
     }
 
-    static class Nightly {
+    static class Feed {
 
-        private final Imports imports;
-
-        Nightly(Imports imports) {
-            this.imports = imports;
-        }
+        private final List<Instant> times = new CopyOnWriteArrayList<>();
 
         @LeaderOnly
-        @Scheduled(cron = RARELY)
-        void all() {
-            imports.load().block();
+        @Scheduled(cron = "* * * * * *")
+        void poll() {
+            times.add(ScheduledRun.current().orElseThrow().scheduledTime());
+        }
+
+        List<Instant> times() {
+            return times;
         }
     }
 
@@ -177,19 +172,15 @@ class JobControlWarningTests {
         }
 
         @Bean
-        Nightly nightly(Imports imports) {
-            return new Nightly(imports);
-        }
-
-        /** The router that Spring would otherwise use hides the scheduler's clock. */
-        @Bean
-        SchedulingConfigurer configurer(ThreadPoolTaskScheduler scheduler) {
-            return registrar -> registrar.setScheduler(scheduler);
+        Feed feed() {
+            return new Feed();
         }
 
         @Bean
         ThreadPoolTaskScheduler taskScheduler() {
-            return new ThreadPoolTaskScheduler();
+            ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+            scheduler.setPoolSize(2);
+            return scheduler;
         }
     }
 }

@@ -1,0 +1,41 @@
+package io.omnipaxos.internal.tenure;
+
+import io.omnipaxos.internal.concurrent.SerialExecutor;
+import io.omnipaxos.internal.tenure.work.StoppableCall;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+
+/** Ends a term at the request of its callbacks. Each request is repeated until the term has ended. Thread-safe. */
+record TermEnds(LocalLeadership leadership, SerialExecutor loop) {
+
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    void giveUp(Term term, Duration delay) {
+        unlessEnded(
+                term,
+                delay,
+                () -> leadership
+                        .offer()
+                        .thenCompose(given ->
+                                given || term.hasEnded() ? CompletableFuture.completedFuture(true) : leadership.renew())
+                        .thenRun(() -> giveUp(term, RETRY)));
+    }
+
+    void renewWhenIdle(Term term) {
+        unlessEnded(
+                term,
+                StoppableCall.TICK,
+                () -> (leadership.admissions().isIdle() ? leadership.renew() : CompletableFuture.completedFuture(false))
+                        .thenRun(() -> renewWhenIdle(term)));
+    }
+
+    private void unlessEnded(Term term, Duration delay, Supplier<CompletableFuture<?>> request) {
+        Future<?> unused = loop.later(delay, () -> {
+            if (!term.hasEnded()) {
+                CompletableFuture<?> ignored = request.get();
+            }
+        });
+    }
+}
