@@ -282,9 +282,10 @@ class UnfinishedRunTests {
         cluster.pass("50s");
         look(third);
 
+        // The repetition, and the time that became due during the wait.
         assertThat(seen.get(0).runs())
                 .extracting(RunRecord::outcome)
-                .containsExactly(Outcome.INTERRUPTED, Outcome.SUCCEEDED);
+                .containsExactly(Outcome.INTERRUPTED, Outcome.SUCCEEDED, Outcome.SUCCEEDED);
     }
 
     /** A node that restarts or catches up applies old commands. */
