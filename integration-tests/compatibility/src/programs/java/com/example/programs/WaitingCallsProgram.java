@@ -7,7 +7,6 @@ import com.example.support.Application;
 import com.example.support.Node;
 import com.example.support.Program;
 import com.example.support.Work;
-import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.OnLeaderElected;
@@ -73,7 +72,9 @@ class WaitingCallsProgram extends Program {
         Prices prices = cluster.follower().bean(Prices.class);
 
         elect(() -> {
-            Future<?> warming = pool.submit(WorkContext.current().wrap(() -> prices.touch("pool")));
+            Runnable touch = () -> prices.touch("pool");
+            /* upgrade: touch = io.omnipaxos.leadership.WorkContext.current().wrap(touch); */
+            Future<?> warming = pool.submit(touch);
             pool.shutdown();
             for (int poll = 0; poll < 10 && !warming.isDone(); poll++) {
                 Thread.sleep(1000);
