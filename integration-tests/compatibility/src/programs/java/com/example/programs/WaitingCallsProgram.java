@@ -178,7 +178,7 @@ class WaitingCallsProgram extends Program {
             loaded = true;
         }
 
-        @OnLeaderRevoked(usedByWork = true)
+        @OnLeaderRevoked(/* upgrade: usedByWork = true */ )
         void discard() {
             loaded = false;
         }

@@ -209,7 +209,7 @@ class TestJobsTests {
         @LeaderOnly
         @Scheduled(cron = "@daily")
         void async() throws Exception {
- note();
+            note();
         }
 
         @LeaderOnly
