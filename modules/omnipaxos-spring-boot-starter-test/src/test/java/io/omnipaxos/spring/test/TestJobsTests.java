@@ -232,7 +232,7 @@ class TestJobsTests {
         void exclusive() {}
 
         @Transactional
-        @LeaderOnly(fenced = true)
+        @LeaderOnly(fenced = true, preventOverlap = false)
         @Scheduled(cron = "@daily")
         void bill() throws Exception {
             jdbc.update("insert into invoice values (1)");
