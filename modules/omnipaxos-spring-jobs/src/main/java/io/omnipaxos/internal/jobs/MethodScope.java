@@ -9,6 +9,7 @@ import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.lifecycle.WorkGate;
 import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.service.job.JobService;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,11 +61,11 @@ final class MethodScope implements JobScope {
     }
 
     @Override
-    public long lastTimeUnderOtherName(String schedule, long afterToken) {
+    public long lastTimeUnderOtherName(String schedule, Set<Long> tokens) {
         return records.records().keySet().stream()
                 .filter(name -> KeyNames.keyOf(name) == null && !isDeclared.test(name))
                 .flatMap(name -> records.outline(name).runs().stream())
-                .filter(run -> run.id().token() > afterToken
+                .filter(run -> tokens.contains(run.id().token())
                         && run.claim().isScheduled()
                         && run.claim().schedule().equals(schedule))
                 .mapToLong(run -> run.claim().scheduledAt())

@@ -151,7 +151,7 @@ class JobTimingTests {
 
     @ParameterizedTest
     @CsvSource({"'0 * * * * *', 1", "'0 * * * * ?', 2"})
-    void aTimeThatHasRunUnderAnotherNameOfTheJobIsSkipped(String otherSchedule, int runs) {
+    void aTimeThatMayHaveRunUnderAnotherNameOfTheJobIsMissed(String otherSchedule, int runs) {
         SimulatedNode renamed = cluster.node().options(JOB, false, false).cron("0 * * * * *");
         SimulatedNode former = cluster.node().options("former", false, false).cron(otherSchedule);
         cluster.elect(renamed);
@@ -163,7 +163,27 @@ class JobTimingTests {
         cluster.pass("2s");
 
         assertThat(cluster.times()).hasSize(runs).containsOnly("00:01:00");
-        assertThat(cluster.record().totals().skipped()).isEqualTo(2 - runs);
+        assertThat(passed()).isEqualTo(runs == 1 ? List.of("NOT_DECLARED 1 00:01:00-00:01:00") : List.of());
+    }
+
+    @Test
+    void aJobOfAnotherLeadershipIsNotTakenForAnotherNameOfTheJob() {
+        SimulatedNode web = cluster.node().options(JOB, false, false).cron(MINUTELY);
+        SimulatedNode worker =
+                cluster.node().options("other", false, false).named().cron(MINUTELY);
+        cluster.elect(web);
+        cluster.pass("1s");
+        cluster.assignName(worker);
+        cluster.pass("25s");
+        cluster.loseLeader();
+        cluster.assignName(worker);
+        cluster.pass("8s");
+
+        cluster.elect(web);
+        cluster.pass("2s");
+
+        assertThat(cluster.times()).containsExactly("00:01:00", "00:01:00");
+        assertThat(passed()).isEmpty();
     }
 
     @Test

@@ -46,8 +46,11 @@ final class JobPlanner {
     private long claimWindow;
     private boolean preventedOverlap;
 
-    /** The cron times up to here are skipped: they have run under another name of the job, or its timers were stopped. */
+    /** The cron times up to here are skipped, because the application had stopped the job's timers. */
     private long skippedUntil = Schedule.LONG_AGO;
+
+    /** The cron times up to here may have run under another name of the job. They are missed, so that an operator decides. */
+    private long otherNameUntil = Schedule.LONG_AGO;
 
     JobPlanner(
             Step step,
@@ -102,12 +105,8 @@ final class JobPlanner {
     /** The schedules with which this node adopts the job. */
     List<Declared> declare(JobRecord record) {
         for (JobTimer timer : timers) {
-            ScheduleRecord known = record.schedule(timer.schedule().key());
-            if (known != null && known.cron() && timer.schedule().nextTime(known) <= tenure.now()) {
-                // A leader with a higher token than the record lacked this job, so one with the same schedule is its
-                // other name.
-                skipUntil(step.view()
-                        .lastTimeUnderOtherName(known.key(), record.turn().token()));
+            if (timer.schedule() instanceof CronSchedule cron && record.schedule(cron.key()) != null) {
+                otherNameUntil = Math.max(otherNameUntil, otherLeaders.lastTimeUnderOtherName(cron.key()));
             }
         }
         Stream<Declared> own = timers.stream()
@@ -214,18 +213,23 @@ final class JobPlanner {
         return record.runRequested() || !record.requestedReruns().isEmpty();
     }
 
-    /** A schedule takes an unused time for a sign of a busy scheduler, but abandoned runs may have suspended the job. */
+    /** A schedule knows neither why a time belongs to others, nor that abandoned runs have suspended the job. */
     private Adjustment withTrueReason(Adjustment adjustment) {
         PassedTimes passed = adjustment.passed();
-        if (passed == null
-                || passed.reason() != PassedTimes.Reason.SCHEDULER_BUSY
-                || runs.abandoned().size() < JobTimeouts.MAX_ABANDONED) {
+        if (passed == null) {
             return adjustment;
+        }
+        PassedTimes.Reason reason = passed.reason();
+        if (reason == PassedTimes.Reason.DISABLED && passed.first() <= otherNameUntil) {
+            reason = PassedTimes.Reason.NOT_DECLARED;
+        } else if (reason == PassedTimes.Reason.SCHEDULER_BUSY
+                && runs.abandoned().size() >= JobTimeouts.MAX_ABANDONED) {
+            reason = PassedTimes.Reason.PREVIOUS_RUN;
         }
         return new Adjustment(
                 adjustment.cursor(),
                 adjustment.deferredUntil(),
-                new PassedTimes(passed.first(), passed.last(), passed.count(), PassedTimes.Reason.PREVIOUS_RUN));
+                new PassedTimes(passed.first(), passed.last(), passed.count(), reason));
     }
 
     private void advance(ScheduleRecord schedule, long nextTime, Adjustment adjustment) {
@@ -273,7 +277,9 @@ final class JobPlanner {
                 // The first start of a batch can follow the time, or its last deferral, by a part of the grace period.
                 () -> step.view().lastStartBefore(tenure.gapEnd() - policy.gracePeriod() / 2),
                 step.view().lastKeyStart(tenure.pid()),
-                Math.max(skippedUntil, policy.lockedElsewhere() ? otherLeaders.unservedUntil() : Schedule.LONG_AGO));
+                Math.max(
+                        Math.max(skippedUntil, otherNameUntil),
+                        policy.lockedElsewhere() ? otherLeaders.unservedUntil() : Schedule.LONG_AGO));
     }
 
     private SharedTimes sharedTimes(JobRecord record, String key) {
@@ -296,7 +302,7 @@ final class JobPlanner {
         long witnessed = policy.named()
                 ? Schedule.LONG_AGO
                 : step.view().lastStartBefore(tenure.gapEnd() - policy.gracePeriod()) - WITNESS_MARGIN_MILLIS;
-        return Math.max(witnessed, otherLeaders.lackedUntil());
+        return Math.max(Math.max(witnessed, otherNameUntil), otherLeaders.lackedUntil());
     }
 
     /** What this timer could start now, without its turn. Reruns and requested runs wait until the job is idle. */

@@ -8,6 +8,8 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.ScheduleRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * Compares a job on this node with what other leaders make of it: they may lack it, have switched it off, or use another time zone.
@@ -35,6 +37,9 @@ final class OtherLeaders {
     private boolean warnedOfSwitch;
     private long comparedToken;
     private boolean warnedOfZone;
+
+    /** The tokens of the leaders that this node has seen without the job since it was last adopted. */
+    private final NavigableSet<Long> lackingTokens = new TreeSet<>();
 
     OtherLeaders(Step step, JobPolicy policy, List<JobTimer> timers, DormantJob past) {
         this.step = step;
@@ -71,6 +76,10 @@ final class OtherLeaders {
                 && hasRecord
                 && !waits
                 && (!adopted || record.schedules().isEmpty());
+        if (leader != null && lacks && !adopted && !policy.isKey()) {
+            lackingTokens.add(tokenOf(leader));
+        }
+        lackingTokens.headSet(record.turn().token(), true).clear();
         lackedSince = lacks ? Math.min(lackedSince, now) : NEVER;
         if (now - lackedSince >= ADOPTION_MILLIS) {
             lackedUntil = now;
@@ -110,10 +119,21 @@ final class OtherLeaders {
         return isSwitchedOff(schedule, record) ? switchedOffSince : NEVER;
     }
 
-    /** A leader that has the job adopts its record at once. The ballot of a name carries the token of its holder. */
+    /** The latest time at which a leader without the job has run one that this node lacks, with this schedule. */
+    long lastTimeUnderOtherName(String schedule) {
+        return lackingTokens.isEmpty()
+                ? Schedule.LONG_AGO
+                : step.view().lastTimeUnderOtherName(schedule, lackingTokens);
+    }
+
+    /** A leader that has the job adopts its record at once. */
     boolean hasAdopted(Leader leader, JobRecord record) {
-        long token = policy.named() ? leader.ballot().n() : step.view().clusterToken();
-        return record.turn().token() >= Math.max(1, token);
+        return record.turn().token() >= Math.max(1, tokenOf(leader));
+    }
+
+    /** The ballot of a name carries the token of its holder. */
+    private long tokenOf(Leader leader) {
+        return policy.named() ? leader.ballot().n() : step.view().clusterToken();
     }
 
     private boolean isSwitchedOff(JobRecord record) {

@@ -4,6 +4,7 @@ import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.service.job.JobRecord;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +50,8 @@ public interface View {
     /** When a run of any job last started before a time. For a key, only the keys of its job count. */
     long lastStartBefore(long time);
 
-    /** The latest time of a schedule that a leader with a higher token has started for a job that this node does not declare. */
-    long lastTimeUnderOtherName(String schedule, long afterToken);
+    /** The latest time of a schedule that one of these tokens has started for a job that this node does not declare. */
+    long lastTimeUnderOtherName(String schedule, Set<Long> tokens);
 
     // The job's leadership
 

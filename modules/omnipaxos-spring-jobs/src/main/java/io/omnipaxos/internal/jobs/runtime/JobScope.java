@@ -7,6 +7,7 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import java.util.Collection;
+import java.util.Set;
 import org.slf4j.Logger;
 
 /** What a job shares with others: a key with its keyed job, and a method with the node. Called under the job's lock, so nothing may block. */
@@ -21,7 +22,7 @@ public interface JobScope {
     long lastStartBefore(long time);
 
     /** See {@link View#lastTimeUnderOtherName}. */
-    default long lastTimeUnderOtherName(String schedule, long afterToken) {
+    default long lastTimeUnderOtherName(String schedule, Set<Long> tokens) {
         return Schedule.LONG_AGO;
     }
 

@@ -10,6 +10,7 @@ import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.service.job.JobRecord;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +77,8 @@ final class JobView implements View {
     }
 
     @Override
-    public long lastTimeUnderOtherName(String schedule, long afterToken) {
-        return job.scope().lastTimeUnderOtherName(schedule, afterToken);
+    public long lastTimeUnderOtherName(String schedule, Set<Long> tokens) {
+        return job.scope().lastTimeUnderOtherName(schedule, tokens);
     }
 
     @Override
