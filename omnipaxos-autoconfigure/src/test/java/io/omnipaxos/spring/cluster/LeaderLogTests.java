@@ -145,7 +145,7 @@ class LeaderLogTests {
     }
 
     @Test
-    void aPeerThatIsAwayIsOneWarningWithoutAStackTrace() throws Exception {
+    void aPeerThatHasNotStartedIsOneLineWithoutAWarningOrStackTrace() throws Exception {
         try (ServerSocket hangsUp = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             CountDownLatch attempts = new CountDownLatch(30);
             Thread peer = new Thread(() -> hangUp(hangsUp, attempts), "peer-that-hangs-up");
@@ -156,9 +156,9 @@ class LeaderLogTests {
             assertThat(attempts.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
 
-        assertThat(lines(Level.WARN, "Node 1 cannot reach node 2: ")).hasSize(1);
-        assertThat(lines(Level.WARN, "Node 1 cannot reach node 3: ")).hasSize(1);
-        assertThat(lines(Level.WARN, "Node 1 cannot ")).hasSize(2);
+        assertThat(lines(Level.INFO, "Node 1 waits for node 2: ")).hasSize(1);
+        assertThat(lines(Level.INFO, "Node 1 waits for node 3: ")).hasSize(1);
+        assertThat(lines(Level.WARN, "Node 1 cannot ")).isEmpty();
         assertThat(lines(Level.ERROR, "")).isEmpty();
         assertThat(logged)
                 .allSatisfy(event -> assertThat(event.getThrowableProxy())

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,8 @@ public final class PeerFilter implements Filter {
     private static final String CERTIFICATES = "jakarta.servlet.request.X509Certificate";
 
     private static final Logger logger = LoggerFactory.getLogger(PeerFilter.class);
+
+    private final AtomicBoolean warnedOfUpgrades = new AtomicBoolean();
 
     private final String path;
     private final Supplier<@Nullable PeerEndpoint> endpoint;
@@ -125,7 +128,7 @@ public final class PeerFilter implements Filter {
     }
 
     /** The web server goes on with the connection when this request is over, if it is one that can. */
-    private static void upgrade(
+    private void upgrade(
             HttpServletRequest request, HttpServletResponse response, PeerAnswer answer, FrameExchange peer)
             throws IOException {
         response.setStatus(answer.status());
@@ -137,7 +140,12 @@ public final class PeerFilter implements Filter {
                 request.upgrade(FrameHandler.class).serve(peer, request);
             }
         } catch (ServletException | RuntimeException impossible) {
-            logger.debug("This web server does not support connection upgrades", impossible);
+            if (!warnedOfUpgrades.getAndSet(true)) {
+                logger.warn(
+                        "This web server cannot upgrade connections ({}), so each message of a peer needs a free request thread."
+                                + " Set omnipaxos.transport.port to a port for peers, and name it in omnipaxos.peers",
+                        impossible.toString());
+            }
             response.reset();
             write(
                     answerOf(

@@ -65,8 +65,9 @@ public final class PeerClient implements AutoCloseable {
         this.addresses = addresses;
         this.limit = lane == Lane.HEARTBEAT ? settings.electionTimeout().dividedBy(2) : settings.requestTimeout();
         this.signer = signer;
-        this.newHttp = () -> new PeerHttp(settings, signer, limit, hosts, watch);
-        this.http = newHttp.get();
+        // No message waits for a new stream, so that can wait in the queue of a busy web server.
+        this.newHttp = () -> new PeerHttp(settings, signer, settings.requestTimeout(), hosts, watch);
+        this.http = new PeerHttp(settings, signer, limit, hosts, watch);
     }
 
     /** Creates a second connection to the peer, for a stream. */

@@ -50,6 +50,7 @@ public final class PeerLink extends ReversedStreams.Owner {
     private final long peer;
     private final Supplier<String> label;
     private final LongSupplier nanoTime;
+    private final long createdAt;
     private final long holdNanos;
     private final TimeLimit holdOfLog;
     private final PeerStreams streams;
@@ -109,6 +110,7 @@ public final class PeerLink extends ReversedStreams.Owner {
         this.settings = settings;
         this.peer = peer;
         this.nanoTime = nanoTime;
+        this.createdAt = nanoTime.getAsLong();
         this.holdNanos = Math.min(
                 MAX_HOLD.toNanos(), settings.electionTimeout().dividedBy(20).toNanos());
         this.holdOfLog = new TimeLimit(holdNanos, watch);
@@ -365,9 +367,15 @@ public final class PeerLink extends ReversedStreams.Owner {
                 return;
             }
             boolean first = wasReachable || warned.isEmpty();
+            boolean mayBeStarting = peerBoot == null
+                    && PeerErrors.isNoResponse(failure.words())
+                    && nanoTime.getAsLong() - createdAt < QUIET.toNanos();
+            if (mayBeStarting && !failing) {
+                logger.info("Node {} waits for node {}: {}", settings.pid(), label.get(), failure.words());
+            }
             reachable = false;
             failing = true;
-            if (first || isNews) {
+            if (!mayBeStarting && (first || isNews)) {
                 boolean mayWarn = mayWarn(failure.words());
                 endToBeLogged = mayWarn || (!first && endToBeLogged);
                 if (mayWarn) {
@@ -390,7 +398,7 @@ public final class PeerLink extends ReversedStreams.Owner {
         }
         Duration silence = lastContact == null ? null : Duration.ofNanos(nanoTime.getAsLong() - lastContact);
         String error = errors.values().stream().findFirst().orElse(null);
-        return new PeerConnection(reachable, silence, roundTrip, error);
+        return new PeerConnection(reachable, silence, roundTrip, error, streams.isActive());
     }
 
     /** Ends all waiting. */

@@ -42,11 +42,6 @@ final class PeerStreams implements ReversedStreams {
     /** So many unacknowledged bytes fit into a socket's send buffer, so the caller can write them itself. */
     private static final int NON_BLOCKING_BYTES = 8 << 10;
 
-    /** Doubled after each failure. The handshakes of new streams must not compete with those of the lanes, which come first. */
-    private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-
-    private static final int MAX_DOUBLINGS = 6;
-
     private final HttpTransportSettings settings;
     private final PeerLink link;
     private final Counters counters;
@@ -94,8 +89,7 @@ final class PeerStreams implements ReversedStreams {
         if (!boot.equals(peerBoot)) {
             closeAll();
             peerBoot = boot;
-            lanes.values().forEach(streams -> streams.retryAt = System.nanoTime());
-            lanes.values().forEach(streams -> streams.failures = 0);
+            lanes.values().forEach(streams -> streams.retries = new StreamRetries(System.nanoTime()));
         }
         openMissing();
     }
@@ -128,6 +122,8 @@ final class PeerStreams implements ReversedStreams {
                     output.close();
                 } else {
                     streams.replaceOutgoing(opened);
+                    lanes.values().forEach(each -> each.retries.hasten());
+                    openMissing();
                 }
             }
         } catch (IOException gone) {
@@ -167,11 +163,7 @@ final class PeerStreams implements ReversedStreams {
         } else {
             return;
         }
-        long now = System.nanoTime();
-        // Longer than a stream lasts whose counterpart is missing.
-        boolean wasUseful = now - stream.startedAt > TimeUnit.MINUTES.toNanos(1);
-        streams.failures = wasUseful ? 0 : streams.failures;
-        streams.retryAt = now + (FIRST_RETRY.toNanos() << Math.min(streams.failures++, MAX_DOUBLINGS));
+        streams.retries.ended(stream.startedAt, System.nanoTime());
     }
 
     void received(IncomingStream stream, long position, Frame frame, Batch batch) {
@@ -348,8 +340,7 @@ final class PeerStreams implements ReversedStreams {
 
         private @Nullable IncomingStream opening;
         private @Nullable IncomingStream incoming;
-        private int failures;
-        private long retryAt;
+        private StreamRetries retries = new StreamRetries(System.nanoTime());
 
         /** The position of the last incoming frame. */
         private long received;
@@ -372,7 +363,7 @@ final class PeerStreams implements ReversedStreams {
         }
 
         private void openIfDue(String invitation) {
-            if ((incoming == null || incoming.needsRenewal()) && opening == null && System.nanoTime() - retryAt >= 0) {
+            if ((incoming == null || incoming.needsRenewal()) && opening == null && retries.begin(System.nanoTime())) {
                 IncomingStream stream = new IncomingStream(
                         PeerStreams.this, lane, client, settings.maxMessageBytes(), peerBoot, invitation);
                 threads.execute(() -> DaemonThreads.runGuarded(stream));

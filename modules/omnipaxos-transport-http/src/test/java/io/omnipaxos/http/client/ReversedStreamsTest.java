@@ -15,6 +15,7 @@ import io.omnipaxos.http.authentication.PeerSecurity;
 import io.omnipaxos.http.authentication.PeerTls;
 import io.omnipaxos.http.protocol.Batch;
 import io.omnipaxos.http.protocol.Frame;
+import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.http.protocol.MessageCodec;
 import io.omnipaxos.http.server.PeerServer;
 import io.omnipaxos.http.settings.HttpTransportSettings;
@@ -28,10 +29,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -125,6 +129,34 @@ class ReversedStreamsTest {
         assertThat(pair.node(1).messages().dropped()).isZero();
         assertThat(pair.changes(1)).containsExactly("active");
         assertThat(pair.inbox(1).reconnected).containsExactly(2L);
+    }
+
+    @Test
+    @Tag("seeded")
+    void streamsReturnAfterTheirConnectionsHaveFailedInAnyOrder() throws Exception {
+        StreamTap ofFirst = startTapped(SECRET);
+        StreamTap ofSecond = closedLater(new StreamTap(servers.get(2L).port()));
+        pair.addresses.put(2L, URI.create("http://127.0.0.1:" + ofSecond.port()));
+        pair.awaitStreams();
+        List<StreamTap> taps = List.of(ofFirst, ofSecond);
+        List<Integer> connections = new ArrayList<>(List.of(0, 1, 2, 3));
+        Random random = new Random(Long.getLong("from", 0));
+
+        for (boolean broken : new boolean[] {true, false}) {
+            Collections.shuffle(connections, random);
+            for (int connection : connections) {
+                taps.get(connection / 2).setBroken(Lane.values()[connection % 2], broken);
+                pair.assertBothLanesWork();
+            }
+            if (broken) {
+                await().atMost(PATIENCE)
+                        .until(() -> !pair.node(1).connections().get(2L).streaming());
+            }
+        }
+
+        pair.awaitStreams();
+        pair.assertBothLanesWork();
+        assertThat(pair.node(1).connections().get(2L).streaming()).isTrue();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.omnipaxos.http.client;
 
 import io.omnipaxos.http.Nodes;
+import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.internal.stream.ReversedStreams;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,6 +13,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,6 +34,8 @@ final class StreamTap implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final List<Socket> requestSockets = new CopyOnWriteArrayList<>();
+    private final Map<Socket, String> streamSockets = new ConcurrentHashMap<>();
+    private final Set<String> brokenLanes = ConcurrentHashMap.newKeySet();
     private final int target;
     private volatile boolean onlyStreams;
     private volatile int faultyPort;
@@ -55,6 +61,21 @@ final class StreamTap implements AutoCloseable {
         }
     }
 
+    /** Ends and refuses the stream of a lane, or admits it again. */
+    void setBroken(Lane lane, boolean broken) throws IOException {
+        String header = "Lane: " + lane.wireName();
+        if (!broken) {
+            brokenLanes.remove(header);
+            return;
+        }
+        brokenLanes.add(header);
+        for (var stream : streamSockets.entrySet()) {
+            if (stream.getValue().contains(header)) {
+                stream.getKey().close();
+            }
+        }
+    }
+
     private void accept() {
         try {
             while (true) {
@@ -76,6 +97,10 @@ final class StreamTap implements AutoCloseable {
             boolean stream = head.contains(ReversedStreams.PROTOCOL);
             if (stream) {
                 requests.add(head);
+                streamSockets.put(client, head);
+                if (brokenLanes.stream().anyMatch(head::contains)) {
+                    return;
+                }
             } else {
                 requestSockets.add(client);
                 if (onlyStreams) {
