@@ -49,8 +49,6 @@ spec:
             - name: peers
               containerPort: 7400
           env:
-            - name: OMNIPAXOS_SINGLENODE # fail at startup without peers, as with an image that knows no cluster size
-              value: "false"
             - name: OMNIPAXOS_TRANSPORT_SHAREDSECRETPREVIOUS # only while the secret is exchanged
               valueFrom:
                 secretKeyRef:

@@ -50,7 +50,7 @@ class ArchitectureTest {
     /** From left to right. A package may use those of the sets before its own, and its own subpackages. */
     private static final List<Set<String>> ORDER = List.of(
             Set.of("internal.prose", "internal.timing"),
-            Set.of("backup", "cbor", "cluster", "internal.concurrent"),
+            Set.of("backup", "cbor", "cluster", "internal.concurrent", "internal.heap"),
             Set.of("internal.directory"),
             Set.of("log"),
             Set.of("message", "internal.workload"),

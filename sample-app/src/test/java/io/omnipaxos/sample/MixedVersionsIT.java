@@ -51,7 +51,7 @@ class MixedVersionsIT {
         cluster.start(
                 released,
                 UNHURRIED,
-                "--omnipaxos.transport.shared-secret=the same for both versions",
+                "--omnipaxos.transport.shared-secret=the same secret for both versions",
                 "--omnipaxos.storage.snapshot-after-entries=100",
                 "--sample.settlement.interval=100ms",
                 "--management.endpoint.omnipaxos.access=unrestricted");

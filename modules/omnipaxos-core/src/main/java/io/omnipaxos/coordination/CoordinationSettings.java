@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings for names and locks. The drain, revoke and append timeouts are those of the node.
  *
- * @param sessionDuration how long names and locks outlast a crashed process; null for six election timeouts, or nine with the starter's extended leases. A log in a database
+ * @param sessionDuration how long names and locks outlast a crashed process; null for six election timeouts, or eleven with the starter's extended leases. A log in a database
  *     always uses its lease duration
  * @param rebalanceInterval the time between two steps, in each of which a node gives away at most a tenth of its names, rounded
  *     up; zero disables rebalancing

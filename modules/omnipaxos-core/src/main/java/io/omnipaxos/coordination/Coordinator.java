@@ -3,6 +3,7 @@ package io.omnipaxos.coordination;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.apply.SessionState;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.service.LockEntry;
 import io.omnipaxos.internal.slots.HeldSlot;
 import io.omnipaxos.leadership.Leaderships;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +52,7 @@ public final class Coordinator implements SessionService {
     private final Locks locks;
     private final Set<ForcedRelease> releases = new LinkedHashSet<>();
 
-    private SessionTable table = new SessionTable(monitor, new SessionTable.Listener() {});
+    private volatile SessionTable table = new SessionTable(monitor, new SessionTable.Listener() {});
     private @Nullable Attachment attachment;
     private @Nullable SessionKeeper keeper;
     private volatile boolean hasLockSlots;
@@ -61,15 +63,14 @@ public final class Coordinator implements SessionService {
 
     /** Creates a coordinator whose locks may use a quarter of the heap, unless the settings change the limit on their number. */
     public Coordinator(CoordinationSettings settings) {
-        this(
-                settings,
-                settings.maxLocks() == CoordinationSettings.DEFAULTS.maxLocks()
-                        ? LockLimit.defaultBytes()
-                        : Long.MAX_VALUE);
+        this(settings, new HeapBudget(), settings.maxLocks() == CoordinationSettings.DEFAULTS.maxLocks());
     }
 
-    /** @param maxLockBytes the estimated heap use of the cluster's locks at which this node refuses further keys */
-    public Coordinator(CoordinationSettings settings, long maxLockBytes) {
+    /** @param limitedByHeap whether this node refuses further keys when the cluster's locks have used their share of the budget */
+    public Coordinator(CoordinationSettings settings, HeapBudget heap, boolean limitedByHeap) {
+        LongSupplier share =
+                heap.share(HeapBudget.Kind.LOCKS, "", () -> table.locks().footprint());
+        LongSupplier maxLockBytes = limitedByHeap ? share : () -> Long.MAX_VALUE;
         this.settings = settings;
         this.names = new Names(this, settings, monitor, fences);
         this.leaderships = new LocalNames(names, settings);

@@ -168,7 +168,9 @@ final class LockClaim implements GrantedLock, SessionBound {
     }
 
     void timedOut() {
-        retry(new AppendException(AppendException.Outcome.UNKNOWN, "the database did not respond in time"));
+        retry(new AppendException(
+                AppendException.Outcome.UNKNOWN,
+                "the database did not respond in time, or the sessions of crashed replicas have yet to expire"));
     }
 
     void granted(SlotClaim held, long slotToken) {

@@ -1,6 +1,7 @@
 package io.omnipaxos.coordination;
 
 import io.omnipaxos.service.session.LockTable;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,21 +15,16 @@ final class LockLimit {
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
     private final int maxLocks;
-    private final long maxBytes;
+    private final LongSupplier maxBytes;
 
     /** The heap use of this process's unfinished requests, which the table may not have yet. */
     private long reservedBytes;
 
     private boolean warned;
 
-    LockLimit(int maxLocks, long maxBytes) {
+    LockLimit(int maxLocks, LongSupplier maxBytes) {
         this.maxLocks = maxLocks;
         this.maxBytes = maxBytes;
-    }
-
-    /** A quarter of the heap, because the maps may use half of it. */
-    static long defaultBytes() {
-        return Runtime.getRuntime().maxMemory() / 4;
     }
 
     void reserve(String key) {
@@ -43,27 +39,29 @@ final class LockLimit {
     @Nullable
     String refusal(LockTable table, int inSlots, String key, long wallMillis) {
         boolean tooMany = table.size() + inSlots >= maxLocks;
-        boolean tooLarge = table.footprint() + reservedBytes + LockTable.footprint(key) > maxBytes;
+        long room = maxBytes.getAsLong();
+        boolean tooLarge = table.footprint() + reservedBytes + LockTable.footprint(key) > room;
         if (!(tooMany || tooLarge) || table.isTaken(key) || table.needsSweep(wallMillis)) {
             return null;
         }
         return tooMany
                 ? "the cluster has reached the limit of " + maxLocks + " locks. Check that locks are released"
-                : "the " + table.size() + " locks of the cluster have reached the limit of " + (maxBytes >> 20)
-                        + " MB of this node's heap. Check that locks are released, increase the heap, or set"
+                : "the " + table.size() + " locks of the cluster have reached the limit of " + (room >> 20)
+                        + " MB of this node's heap, which they share with maps and the keys of jobs. Check that locks are released, increase the heap, or set"
                         + " omnipaxos.locks.max-locks";
     }
 
     /** Every node stores all locks, so this node's limit does not protect it from nodes that have a higher one. */
     void warnIfFarExceeded(LockTable table) {
-        if (!warned && table.footprint() - maxBytes > maxBytes / 2) {
+        long room = maxBytes.getAsLong();
+        if (!warned && table.footprint() - room > room / 2) {
             warned = true;
             LOG.warn(
                     "The {} locks of the cluster use about {} MB of this node's heap, but its limit is {} MB. Give all"
                             + " nodes the same heap size, or set omnipaxos.locks.max-locks to what the smallest can hold",
                     table.size(),
                     table.footprint() >> 20,
-                    maxBytes >> 20);
+                    room >> 20);
         }
     }
 }

@@ -80,7 +80,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the database does lose commits, a replica notices at its next poll, and verifies with a write that the server is
  * the primary. It reloads the state, and moves the index above all that it has seen, and at least to the time in
- * microseconds. The next leader waits for one lease.
+ * microseconds. The next leader waits for one lease. A replica that starts cannot notice that. It therefore opens its session only
+ * when it has seen another one renewed, or when none is left, and then also moves the index to the time.
  */
 public final class DatabaseReplica {
 
@@ -95,6 +96,7 @@ public final class DatabaseReplica {
     private final long leaseNanos;
     private final long pollNanos;
     private final long startedNanos;
+    private final long startedMicros;
     private final OwnSession session;
     private final PollWindow window;
     private final WritePacing pacing;
@@ -128,6 +130,12 @@ public final class DatabaseReplica {
     private long vacantSinceNanos = Long.MAX_VALUE;
     private boolean renewEarly;
     private boolean readRequested;
+
+    /** Whether the log is known to be above all earlier tokens: it was raised after this start, or a running replica vouches for it. */
+    private boolean tokensRise;
+
+    /** Whether no replica was running when this one last reached the end of the log. */
+    private boolean coldStart;
 
     /** Whether the last poll reached the end of the log. */
     private boolean atEnd;
@@ -181,6 +189,7 @@ public final class DatabaseReplica {
         this.pacing = new WritePacing(pollNanos / 10, ids);
         this.profiles = new Profiles(NodeDirectory.of(clock));
         this.startedNanos = clock.nanos();
+        this.startedMicros = TimeUnit.MILLISECONDS.toMicros(clock.now().wallMillis());
         this.session = new OwnSession(tables, clock, terms, ids);
     }
 
@@ -242,9 +251,13 @@ public final class DatabaseReplica {
         return new SnapshotUpload(tables, ids.getAsLong(), at, committed);
     }
 
-    /** Creates the cluster with this state at this index, atomically. Returns false if it already exists. */
-    public boolean create(InputStream state, long index) throws IOException {
-        long identity = ids.getAsLong();
+    /**
+     * Creates the cluster with this state at this index, atomically. Returns false if it already exists.
+     *
+     * @param origin the upper half of its identity
+     */
+    public boolean create(InputStream state, long index, long origin) throws IOException {
+        long identity = origin << Integer.SIZE | Integer.toUnsignedLong(Long.hashCode(ids.getAsLong()) | 1);
         try (SnapshotUpload upload =
                 new SnapshotUpload(tables, ids.getAsLong(), Checkpoint.first(identity, index), stored -> {})) {
             state.transferTo(upload);
@@ -505,11 +518,15 @@ public final class DatabaseReplica {
         if (onThePrimary && at.index() < highestIndex && !needsRecovery(at)) {
             lost();
         }
-        if (recoveredAt >= 0 && recoveredAt != at.sessions.recoveredAt()) {
+        if (!coldStart && recoveredAt >= 0 && recoveredAt != at.sessions.recoveredAt()) {
             // A leader whose assignment was lost may still be acting.
             claimNotBeforeNanos = now + leaseNanos;
         }
         recoveredAt = at.sessions.recoveredAt();
+        tokensRise = tokensRise
+                || at.index() >= startedMicros
+                || at.sessions.open().keySet().stream().map(watch::of).anyMatch(seen -> seen != null && seen.active());
+        coldStart = !tokensRise && at.sessions.open().isEmpty();
         vacantSinceNanos = at.sessions.leadership() == null ? Math.min(vacantSinceNanos, now) : Long.MAX_VALUE;
         currentUntilNanos = now + 2 * pollNanos;
     }
@@ -560,7 +577,7 @@ public final class DatabaseReplica {
         List<Change> changes = changes(at);
         // Before an assignment, which would fence the last commands of the leadership that it ends.
         changes.addAll(
-                needsRecovery(at) ? 1 : 0,
+                !changes.isEmpty() && changes.get(0) instanceof Change.Recover ? 1 : 0,
                 outbox.batch(listener::sending).stream().map(Change.Append::new).toList());
         if (changes.isEmpty()) {
             return null;
@@ -584,8 +601,12 @@ public final class DatabaseReplica {
                 changes.add(new Change.Close(open));
             }
         }
-        if (session.id() == 0) {
+        if (session.id() == 0 || !(tokensRise || coldStart)) {
             return changes;
+        }
+        if (!tokensRise) {
+            // Nobody would have noticed a restored dump or lost commits.
+            changes.add(new Change.Recover(startedMicros));
         }
         Change.Open own = new Change.Open(session.id(), candidate, self, profiles.own(sessions, session.id()));
         if (!own.equals(sessions.open().get(own.session())) || (slots != null && slots.needsLogRow(at))) {

@@ -9,24 +9,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allowed whether a node with an empty storage may take part in creating an empty cluster
  * @param discoveryTimeouts for how many election timeouts after its start a node waits for configured peers that do not
- *     respond, before it creates a cluster without them
+ *     respond, before it continues without them
  * @param restoreFrom the backup to create the cluster from; ignored unless the storages of all nodes are empty
  * @param survivor the {@linkplain ClusterStatus#survivorId() survivor id} of the node to recover the cluster from; all other
  *     nodes only refrain from creating an empty cluster
  * @param minimumToken a restored or recovered cluster issues only fencing tokens above this value
+ * @param needsAllMembers whether an empty cluster is created only after all members have responded, however long that takes. Otherwise,
+ *     empty nodes can create a second cluster while the nodes with the data are down
  */
 public record BootstrapSettings(
         boolean allowed,
         int discoveryTimeouts,
         @Nullable BackupSource restoreFrom,
         @Nullable String survivor,
-        long minimumToken) {
+        long minimumToken,
+        boolean needsAllMembers) {
 
     /** The highest minimum token. It leaves room below 2^53, up to which JSON and Redis scripts represent integers exactly. */
     public static final long MAX_MINIMUM_TOKEN = 9_000_000_000_000_000L;
 
-    /** Creates an empty cluster unless a peer has one. */
-    public static final BootstrapSettings DEFAULT = new BootstrapSettings(true, 10, null, null, 0);
+    /** Creates an empty cluster once all members are known to have none. */
+    public static final BootstrapSettings DEFAULT = new BootstrapSettings(true, 10, null, null, 0, true);
 
     public BootstrapSettings {
         if (discoveryTimeouts < 0) {
@@ -42,5 +45,15 @@ public record BootstrapSettings(
                     "'" + survivor
                             + "' is not a survivor id such as 2-5f3a91c7. Start the surviving node without this setting, and copy the id from its log or from cluster.survivorId at its endpoint");
         }
+    }
+
+    /** Returns these settings without the permission to create an empty cluster. */
+    public BootstrapSettings withoutCreation() {
+        return new BootstrapSettings(false, discoveryTimeouts, restoreFrom, survivor, minimumToken, needsAllMembers);
+    }
+
+    /** Returns these settings for a trial, in which a quorum may create a cluster without the other members. */
+    public BootstrapSettings withQuorum() {
+        return new BootstrapSettings(allowed, discoveryTimeouts, restoreFrom, survivor, minimumToken, false);
     }
 }

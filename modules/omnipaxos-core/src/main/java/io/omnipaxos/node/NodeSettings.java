@@ -181,7 +181,7 @@ public record NodeSettings(
     }
 
     /**
-     * The default values: ticks of 50 ms, ten in an election timeout, which is the lease as well, 1 % drift, a snapshot
+     * The default values: ticks of 50 ms, ten in an election timeout, which is the lease as well, 10 % drift, a snapshot
      * after 100,000 entries or 64 MiB. */
     public static NodeSettings defaults(String clusterId, long pid, ClusterConfiguration configuration) {
         return new NodeSettings(
@@ -193,7 +193,7 @@ public record NodeSettings(
                 10,
                 5,
                 Duration.ofMillis(500),
-                0.01,
+                0.1,
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(5),

@@ -158,6 +158,7 @@ public record NodeStatus(
      * @param happy what it last said of its leader, null if nothing
      * @param leader the ballot that it last said to follow, null if nothing
      * @param error why the last attempt to reach it failed, null if it succeeded
+     * @param streaming whether messages travel on streams
      */
     public record PeerStatus(
             long pid,
@@ -166,5 +167,6 @@ public record NodeStatus(
             @Nullable Duration roundTrip,
             @Nullable Boolean happy,
             @Nullable Ballot leader,
-            @Nullable String error) {}
+            @Nullable String error,
+            boolean streaming) {}
 }

@@ -87,11 +87,17 @@ final class BootstrapActions {
         }
     }
 
-    private static void configure(
+    static void configure(
             SimulatedNode node, boolean allowed, @Nullable BackupSource backup, @Nullable String survivor) {
         int discovery = node.settings().bootstrap().discoveryTimeouts();
         node.configure(node.settings().toBuilder()
-                .bootstrap(new BootstrapSettings(allowed, discovery, backup, survivor, 0))
+                .bootstrap(new BootstrapSettings(
+                        allowed,
+                        discovery,
+                        backup,
+                        survivor,
+                        0,
+                        node.settings().bootstrap().needsAllMembers()))
                 .build());
     }
 

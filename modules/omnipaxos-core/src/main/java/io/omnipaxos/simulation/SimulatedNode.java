@@ -1,6 +1,7 @@
 package io.omnipaxos.simulation;
 
 import io.omnipaxos.apply.Services;
+import io.omnipaxos.backup.RestoreException;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.DurableState;
@@ -9,6 +10,7 @@ import io.omnipaxos.effect.Membership;
 import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.log.LogEntry;
+import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.node.Elections;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.NodeStatus;
@@ -243,7 +245,18 @@ public final class SimulatedNode {
                 parts.elections(),
                 new Services(registers, application.services(), null));
         running = new Running(host, node, application, registers, storage, transport);
-        application.start(node);
+        try {
+            application.start(node);
+        } catch (RestoreException refused) {
+            BootstrapSettings former = settings.bootstrap();
+            if (former.restoreFrom() == null) {
+                throw refused;
+            }
+            told.accept(() -> "refuses the backup, so the operator removes that setting");
+            crash(false);
+            BootstrapActions.configure(this, former.allowed(), null, former.survivor());
+            start();
+        }
     }
 
     private void published(@Nullable Lease lease) {

@@ -181,7 +181,7 @@ public record SimulationSettings(
                 .revokeTimeout(Duration.ofNanos(drainNanos))
                 .maxMessageBytes(messageBytes)
                 // Simulated processes start at once, so peers need no time for that.
-                .bootstrap(new BootstrapSettings(true, 1, null, null, 0))
+                .bootstrap(new BootstrapSettings(true, 1, null, null, 0, false))
                 .snapshots(snapshotEntries, Long.MAX_VALUE)
                 .build();
     }

@@ -206,13 +206,63 @@ class DatabaseSimulationTest {
         assertThat(only.node.status().events()).anyMatch(event -> event.reason().contains("lost committed entries"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tokensRiseAfterADumpWasRestoredWhileNoReplicaRan(boolean dumpedWhileRunning) {
+        cluster.maxWallOffsetMillis = 1;
+        Instance first = start(0);
+        MemoryTables running = cluster.tables.copy();
+        shutDown(first);
+        MemoryTables dump = dumpedWhileRunning ? running : cluster.tables.copy();
+        shutDown(start(0));
+        long highest = cluster.token;
+
+        cluster.tables = dump;
+        Instance restored = start(0);
+        cluster.time.pass(dumpedWhileRunning ? 7 * SECOND : 0);
+
+        assertThat(cluster.leaders()).containsExactly(restored);
+        assertThat(restored.ownToken).isGreaterThan(highest);
+    }
+
+    private void shutDown(Instance replica) {
+        replica.shutDown();
+        cluster.time.pass(2 * SECOND);
+    }
+
+    @Test
+    void replicaThatStartsBesideARunningOneChangesNoToken() {
+        cluster.maxWallOffsetMillis = 1;
+        Instance leader = start(0);
+        long token = cluster.token;
+
+        start(0);
+        cluster.time.pass(10 * SECOND);
+
+        assertThat(cluster.leaders()).containsExactly(leader);
+        assertThat(cluster.token).isEqualTo(token);
+        assertThat(leader.node.status().peers()).hasSize(1);
+    }
+
+    @Test
+    void replicasThatStartTogetherDoNotWaitForALease() {
+        IntStream.range(0, 5).forEach(replica -> cluster.start(0));
+        cluster.time.pass(SECOND);
+        assertThat(cluster.leaders()).hasSize(1);
+
+        cluster.leaders().get(0).shutDown();
+        cluster.time.pass(2 * SECOND);
+
+        assertThat(cluster.leaders()).hasSize(1);
+    }
+
     @Test
     void rowOfAnotherHistoryIsReplacedWithoutBeingApplied() {
-        cluster.tables.insertRow(RowFormat.row(Checkpoint.first(42, 0), 1, List.of(new Change.Recover(1000))));
+        cluster.tables.insertRow(RowFormat.row(Checkpoint.first(42, 0), 1, List.of(new Change.Recover(1L << 50))));
 
         start(0);
 
-        assertThat(cluster.token).isBetween(1L, 999L);
+        assertThat(cluster.token).isBetween(1L, 1L << 49);
     }
 
     @Test

@@ -301,7 +301,7 @@ public final class LockSimulation {
         List.copyOf(cluster.replicas).forEach(Instance::kill);
         cluster.time.pass(10 * SECOND);
         cluster.tables = random.nextBoolean() ? new MemoryTables() : cluster.tables.onlySlots();
-        cluster.bootstrap = new BootstrapSettings(true, 10, () -> new ByteArrayInputStream(file), null, 0);
+        cluster.bootstrap = new BootstrapSettings(true, 10, () -> new ByteArrayInputStream(file), null, 0, true);
         workload.calm = false;
         settle();
     }

@@ -6,6 +6,7 @@ import io.omnipaxos.apply.Service;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.OlderRelease;
+import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.leadership.LeaderChange;
 import io.omnipaxos.leadership.Leadership;
@@ -47,7 +48,7 @@ final class CoordinatedCluster {
     LongPredicate isOlder = pid -> false;
 
     NodeOptions options = LongRun.OPTIONS;
-    long maxLockBytes = Long.MAX_VALUE;
+    long heapBytes = Long.MAX_VALUE;
     LongPredicate stands = pid -> true;
     Function<SimulatedProcess, List<Service>> otherServices = process -> List.of();
 
@@ -127,7 +128,7 @@ final class CoordinatedCluster {
 
     private SimulatedApplication application(SimulatedProcess process) {
         ((SimulatedHost) process).setOptions(options.withSession(settings.sessionDuration()));
-        Coordinator coordinator = new Coordinator(settings, maxLockBytes);
+        Coordinator coordinator = new Coordinator(settings, new HeapBudget(heapBytes), true);
         coordinators.put(process.pid(), coordinator);
         for (String name : names.apply(process.pid())) {
             coordinator.leaderships().addListener(name, recorder(process.pid() + " " + name + " "));

@@ -182,7 +182,8 @@ class FencedLocksTest {
 
     @Test
     void heapLimitCountsKeyLengthsPendingRequestsAndTheLocksOfOtherNodes() {
-        cluster.maxLockBytes = 5000;
+        // The locks get seven eighths of a quarter of it.
+        cluster.heapBytes = 22_860;
         cluster.start();
         FencedLocks locks = cluster.node(1).locks();
         String longKey = "k".repeat(250);

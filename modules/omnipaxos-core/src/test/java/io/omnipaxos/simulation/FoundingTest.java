@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.Share;
 import io.omnipaxos.message.LearningMessage.Announcement;
 import io.omnipaxos.message.ReplicationMessage.Prepare;
+import io.omnipaxos.node.BootstrapSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,6 +33,48 @@ class FoundingTest {
     @Tag("seeded")
     void foundingUnderFaults(int nodes) {
         Share.forEachSeed(Share.of(400), seed -> new Founding(seed, nodes).run());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    @Tag("share")
+    @Tag("seeded")
+    void emptyNodesCreateNoClusterWhileAMemberIsSilent(int nodes) {
+        Share.forEachSeed(Share.of(200), seed -> {
+            Random random = new Random(new SplittableRandom(seed).nextLong());
+            List<Long> members =
+                    new ArrayList<>(LongStream.rangeClosed(1, nodes).boxed().toList());
+            MixedCluster cluster = new MixedCluster(seed, members);
+            cluster.bootstrap = BootstrapSettings.DEFAULT;
+            List<Long> leaders = new ArrayList<>();
+            cluster.elected = node -> leaders.add(node.status().pid());
+            Collections.shuffle(members, random);
+            for (long pid : members) {
+                assertThat(leaders)
+                        .as("leaders before all members have started")
+                        .isEmpty();
+                cluster.start(pid, NEWEST, null);
+                cluster.run(random.nextInt(8000));
+            }
+            cluster.run(5000);
+            assertThat(leaders).isNotEmpty();
+
+            members.forEach(cluster::kill);
+            leaders.clear();
+            Collections.shuffle(members, random);
+            List<Long> emptied = members.subList(1 + random.nextInt(nodes / 2), nodes);
+            cluster.loseMessages(0.1 * random.nextInt(3));
+            for (long pid : emptied) {
+                cluster.loseDisk(pid);
+                cluster.start(pid, NEWEST, null);
+                cluster.run(random.nextInt(3000));
+            }
+            cluster.run(15_000);
+
+            assertThat(leaders).as("leaders of a second cluster").isEmpty();
+            assertThat(cluster.node(emptied.get(0)).clusterStatus().advice())
+                    .containsPattern("nodes \\[.*" + members.get(0) + ".*] belong to an existing cluster");
+        });
     }
 
     @Test

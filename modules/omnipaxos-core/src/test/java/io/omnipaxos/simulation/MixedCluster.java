@@ -8,6 +8,7 @@ import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.Message;
+import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.OmniPaxosNode;
@@ -40,6 +41,9 @@ final class MixedCluster {
 
     /** Sees each message at its arrival, and returns whether it is lost. */
     Predicate<Envelope> isLost = envelope -> false;
+
+    /** By default that of a trial, in which members can come late. */
+    BootstrapSettings bootstrap = BootstrapSettings.DEFAULT.withQuorum();
 
     MixedCluster(long seed) {
         this(seed, PIDS);
@@ -138,6 +142,7 @@ final class MixedCluster {
                     NodeSettings.defaults("test", pid, ClusterConfiguration.majority(7, List.copyOf(disks.keySet())))
                             .toBuilder()
                             .snapshots(8, 1 << 20)
+                            .bootstrap(bootstrap)
                             .build();
             Services services =
                     new Services(journals.get(0), List.copyOf(journals.subList(1, supportedLevel)), configuredLevel);

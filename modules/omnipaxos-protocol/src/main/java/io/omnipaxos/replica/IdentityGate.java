@@ -354,9 +354,10 @@ final class IdentityGate {
 
     private Clearance evaluate(ClusterConfiguration configuration) {
         boolean discovering = time.ticks() < rules.discoveryTicks();
-        // Peers that may have been edited for a running cluster create a new one only after all of them have responded.
+        // A silent member may have the data. Peers may also have been edited for a running cluster.
+        boolean waits = discovering || fromPeers || rules.needsAllMembers();
         return origin == bootstrapOrigin && log.decidedIndex() == 0
-                ? peers.beforeBootstrap(configuration, (discovering || fromPeers) && log.acceptedIndex() == 0)
+                ? peers.beforeBootstrap(configuration, waits && log.acceptedIndex() == 0)
                 : peers.inCluster(stored, configuration, log.decidedIndex(), discovering);
     }
 }

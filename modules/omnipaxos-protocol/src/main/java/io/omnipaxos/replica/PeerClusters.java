@@ -141,7 +141,14 @@ final class PeerClusters {
                     "The storage is empty, and omnipaxos.bootstrap=never or omnipaxos.recovery.survivor forbids creating a cluster. Mount this node's volume or start a node that has data. If all data is lost, set omnipaxos.recovery.restore-from; for a first start, remove the setting",
                     conflict);
         }
-        return discover(initial.peersOf(pid), discovering, conflict);
+        return discover(
+                initial.peersOf(pid),
+                discovering,
+                rules.needsAllMembers()
+                        ? ". This node's storage is empty, and a new cluster is created only when all members have responded. Start them,"
+                                + " or mount this node's volume if it has run before"
+                        : "",
+                conflict);
     }
 
     /** Two groups with different initial configurations cannot both be a majority of all the nodes that they name. */
@@ -208,7 +215,7 @@ final class PeerClusters {
                             + conflict,
                     conflict);
         }
-        return discover(current.outnumberingNodesOf(configured), discovering, conflict);
+        return discover(current.outnumberingNodesOf(configured), discovering, "", conflict);
     }
 
     private String explainMismatch(@Nullable ClusterIdentity identity) {
@@ -244,7 +251,7 @@ final class PeerClusters {
         return other.hasLeader() && other.configuration().contains(pid);
     }
 
-    private Clearance discover(List<Long> peers, boolean discovering, @Nullable String conflict) {
+    private Clearance discover(List<Long> peers, boolean discovering, String advice, @Nullable String conflict) {
         List<Long> silent = discovering
                 ? peers.stream()
                         .filter(peer -> peer != pid && !hasResponded(peer))
@@ -254,7 +261,7 @@ final class PeerClusters {
                 ? new Clearance(Level.FULL, null, conflict)
                 : new Clearance(
                         Level.DISCOVERING,
-                        "Checking whether nodes " + silent + " belong to an existing cluster",
+                        "Checking whether nodes " + silent + " belong to an existing cluster" + advice,
                         conflict);
     }
 

@@ -59,7 +59,7 @@ class JoinRulesTest {
         ClusterConfiguration members = configuration(Quorums.majority(3));
         JoinRules rules = new JoinRules(
                 ReplicaFixture.fresh(2, members).settings(1),
-                new BootstrapRules(mayBootstrap, 0, 0),
+                new BootstrapRules(mayBootstrap, 0, 0, false),
                 false,
                 identity(2));
         Handshake knowsIt = new Handshake(

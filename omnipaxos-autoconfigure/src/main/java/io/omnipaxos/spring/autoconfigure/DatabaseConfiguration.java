@@ -52,7 +52,6 @@ class DatabaseConfiguration {
             "cluster-size",
             "peer-url-pattern",
             "join",
-            "single-node",
             "configuration-id",
             "reconfigure-from-peers",
             "election",
@@ -81,6 +80,7 @@ class DatabaseConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<DataSource> dataSources,
             @OmniPaxosDataSource ObjectProvider<DataSource> qualified,
+            Deployment omniPaxosDeployment,
             ConfigurableApplicationContext context) {
         DataSource primary = dataSources.getIfUnique();
         DataSource selected = qualified.getIfAvailable();
@@ -109,8 +109,17 @@ class DatabaseConfiguration {
         }
         OmniPaxosProperties.Database database =
                 omniPaxosDerivedSettings.properties().database();
-        return new LogDatabase(
+        LogDatabase log = new LogDatabase(
                 dataSource, database.tablePrefix(), database.initializeSchema(), omniPaxosNodeSettings.clusterId());
+        if (omniPaxosDeployment.detected()
+                && !Boolean.TRUE.equals(omniPaxosDerivedSettings.properties().singleNode())
+                && log.isLocal()) {
+            throw new OmniPaxosStartupException(List.of(new StartupFault(
+                    "This process is deployed, but database mode uses a local H2 database: every replica would lead",
+                    "Set spring.datasource.url to the database that all replicas share. Only if two instances never run at once,"
+                            + " set omnipaxos.single-node=true.")));
+        }
+        return log;
     }
 
     /** The database, the services and the observers are looked up at the start, because they may depend on the node. */
@@ -138,8 +147,15 @@ class DatabaseConfiguration {
         ShutdownBudget.warn(omniPaxosNodeSettings, context);
         IgnoredProperties.warn(environment, "database", EMBEDDED_ONLY);
         DefaultCluster defaultCluster = new DefaultCluster(context);
+        // The nodes of an embedded cluster could still be running, and the database would not know of their leader.
+        NodeSettings settings = IgnoredProperties.withValue(environment, List.of("peers", "cluster-size", "join"))
+                        .isEmpty()
+                ? omniPaxosNodeSettings
+                : omniPaxosNodeSettings.toBuilder()
+                        .bootstrap(omniPaxosNodeSettings.bootstrap().withoutCreation())
+                        .build();
         Supplier<OmniPaxosNode> nodes = () -> OmniPaxosNode.onDatabase(
-                omniPaxosNodeSettings,
+                settings,
                 omniPaxosLogDatabase
                         .getObject()
                         .open(

@@ -1,9 +1,12 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.binding.PropertyBinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
@@ -13,6 +16,8 @@ import org.springframework.context.ApplicationContext;
 record DefaultCluster(ApplicationContext context) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(DefaultCluster.class);
+
+    private static final String OWNER_FILE = "application-name";
 
     boolean isUsed() {
         return isUnset("omnipaxos.cluster-id");
@@ -33,36 +38,42 @@ record DefaultCluster(ApplicationContext context) {
     /** An application without a name is known by its package. */
     String applicationName() {
         String name = context.getEnvironment()
-                .getProperty("spring.application.name", "")
+                .resolvePlaceholders("${spring.application.name:}")
                 .strip();
         return name.isEmpty() && AutoConfigurationPackages.has(context)
                 ? AutoConfigurationPackages.get(context).get(0)
                 : name;
     }
 
-    /** Records the owner of an open storage, or warns of another one. Never fails, because the application may have been renamed. */
+    /** Refuses the storage of another application. */
     void checkOwner(Path directory, String clusterId) {
-        if (!isUsed()) {
-            return;
+        String owner = isUsed() ? owner(directory) : "";
+        if (!owner.isEmpty() && !owner.equals(applicationName())) {
+            throw new OmniPaxosStartupException(List.of(new StartupFault(
+                    "The files in " + directory + " belong to application '" + owner + "', but this is '"
+                            + applicationName() + "', so both would share their run-once work, job records and maps",
+                    "If it was only renamed, set omnipaxos.cluster-id=" + clusterId
+                            + ". Only if it is another application, give it its own omnipaxos.cluster-id, and its own"
+                            + " omnipaxos.storage.directory if that is set.")));
         }
-        Path file = directory.resolve("application-name");
+    }
+
+    /** Records the owner of an open storage that has none. */
+    void recordOwner(Path directory) {
         try {
-            String application = applicationName();
-            String owner = Files.exists(file) ? Files.readString(file).trim() : "";
-            if (owner.isEmpty()) {
-                Files.writeString(file, application);
-            } else if (!owner.equals(application)) {
-                LOGGER.warn(
-                        "The files in {} belong to application '{}', but this is '{}', so both share their run-once work, job records"
-                                + " and maps. If it was only renamed, set omnipaxos.cluster-id={}. Only if it is another application, give it"
-                                + " its own omnipaxos.cluster-id, and its own omnipaxos.storage.directory if that is set",
-                        directory,
-                        owner,
-                        application,
-                        clusterId);
+            if (isUsed() && owner(directory).isEmpty()) {
+                Files.writeString(directory.resolve(OWNER_FILE), applicationName());
             }
-        } catch (IOException | IllegalArgumentException failure) {
-            LOGGER.debug("Could not check which application owns {}", directory, failure);
+        } catch (IOException failure) {
+            LOGGER.debug("Could not record which application owns {}", directory, failure);
+        }
+    }
+
+    private static String owner(Path directory) {
+        try {
+            return Files.readString(directory.resolve(OWNER_FILE)).trim();
+        } catch (IOException missing) {
+            return "";
         }
     }
 }

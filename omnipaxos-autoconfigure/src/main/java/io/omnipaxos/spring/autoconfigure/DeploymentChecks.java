@@ -40,6 +40,7 @@ final class DeploymentChecks {
             OmniPaxosConnectionDetails connectionDetails,
             PeerSecurity security,
             boolean isHttp,
+            Deployment deployment,
             ApplicationContext context) {
         OmniPaxosProperties.Transport transport = settings.properties().transport();
         Boolean allowsSingleNode = settings.properties().singleNode();
@@ -52,7 +53,9 @@ final class DeploymentChecks {
         MisplacedProperties misplaced = new MisplacedProperties(context.getEnvironment(), OmniPaxosProperties.class);
         var faults = Stream.of(
                         isUnconfirmed ? misplaced.singleNodeFault() : Optional.<StartupFault>empty(),
-                        isSingleNode ? SingleNodeChecks.fault(allowsSingleNode) : Optional.<StartupFault>empty(),
+                        isSingleNode
+                                ? SingleNodeChecks.fault(allowsSingleNode, deployment.detected())
+                                : Optional.<StartupFault>empty(),
                         ShutdownBudget.fault(node, settings.takeoverTime(node), context.getEnvironment()),
                         needsPort ? Optional.of(portFault()) : Optional.<StartupFault>empty(),
                         isInstance(context, WEB_SERVER_CONTEXT) || isInstance(context, BOOT_3_WEB_SERVER_CONTEXT)

@@ -154,12 +154,14 @@ final class DerivedSettings {
         Path file = recovery.restoreFrom() == null
                 ? null
                 : StorageDirectory.of(recovery.restoreFrom(), Path.of("")).toAbsolutePath();
+
         return new BootstrapSettings(
                 properties.bootstrap() == OmniPaxosProperties.Bootstrap.AUTO,
                 BootstrapSettings.DEFAULT.discoveryTimeouts(),
                 file == null ? null : () -> Files.newInputStream(file),
                 recovery.survivor(),
-                recovery.minimumToken());
+                recovery.minimumToken(),
+                true);
     }
 
     CoordinationSettings coordinationSettings() {

@@ -56,6 +56,7 @@ class DisabledConfiguration {
                 omniPaxosDerivedSettings.mapLimits(),
                 WatchThreads.of(omniPaxosDerivedSettings.pid()),
                 Json.ofApplication(jsonMapper, beanFactory),
-                () -> new CurrentWork(omniPaxosLeadership.getObject(), omniPaxosLeaderships).hasToken());
+                () -> new CurrentWork(omniPaxosLeadership.getObject(), omniPaxosLeaderships).hasToken(),
+                omniPaxosDerivedSettings.mapLimits()::maxTotalBytes);
     }
 }

@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.internal.timers.KeyedJobSettings;
 import io.omnipaxos.internal.timers.Timers;
@@ -78,7 +79,8 @@ class JobConfiguration {
             return new KeyedJobSettings(
                     properties.maxKeys(),
                     properties.keyRemovalDelay(),
-                    Objects.requireNonNullElse(properties.timeout(), Duration.ZERO));
+                    Objects.requireNonNullElse(properties.timeout(), Duration.ZERO),
+                    context.getBeanProvider(HeapBudget.class).getIfAvailable(HeapBudget::new));
         });
     }
 

@@ -5,6 +5,7 @@ import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.adapters.PausedPollers;
 import io.omnipaxos.internal.adapters.PollerDrain;
 import io.omnipaxos.internal.fencing.Fencing;
+import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.locks.OpenLocks;
 import io.omnipaxos.internal.locks.TransactionalLocks;
@@ -35,11 +36,18 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 class NamesConfiguration {
 
+    @Bean
+    @Conditional(PropertyCondition.Enabled.class)
+    HeapBudget omniPaxosHeapBudget() {
+        return new HeapBudget();
+    }
+
     /** Also on a node that uses no names, because every node must apply the commands of the others. */
     @Bean
     @ConditionalOnMissingBean
     @Conditional(PropertyCondition.Enabled.class)
-    Coordinator omniPaxosCoordinator(DerivedSettings omniPaxosDerivedSettings, Environment environment) {
+    Coordinator omniPaxosCoordinator(
+            DerivedSettings omniPaxosDerivedSettings, HeapBudget omniPaxosHeapBudget, Environment environment) {
         OmniPaxosProperties.Names names = omniPaxosDerivedSettings.properties().names();
         Set<String> allowed = Set.copyOf(names.allowed());
         Set<String> excluded = Set.copyOf(names.excluded());
@@ -48,7 +56,7 @@ class NamesConfiguration {
         boolean explicit = Binder.get(environment)
                 .bind("omnipaxos.locks.max-locks", Integer.class)
                 .isBound();
-        Coordinator coordinator = explicit ? new Coordinator(settings, Long.MAX_VALUE) : new Coordinator(settings);
+        Coordinator coordinator = new Coordinator(settings, omniPaxosHeapBudget, !explicit);
         coordinator.restrictTo(declared -> {
             String name = KeyNames.placementOf(declared);
             return (allowed.isEmpty() || allowed.contains(name)) && !excluded.contains(name);

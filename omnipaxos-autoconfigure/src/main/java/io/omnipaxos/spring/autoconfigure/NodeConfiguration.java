@@ -3,6 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.node.NodeLifespan;
 import io.omnipaxos.internal.runtime.NamedHost;
 import io.omnipaxos.internal.runtime.NodeOptions;
@@ -27,10 +28,12 @@ import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.spring.node.TransportFactory;
 import io.omnipaxos.spring.observation.Activities;
+import io.omnipaxos.spring.state.MapLimits;
 import io.omnipaxos.spring.state.MapStateMachine;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import io.omnipaxos.spring.transport.HttpTransportSettings;
 import io.omnipaxos.spring.transport.MembersClient;
+import io.omnipaxos.spring.validation.PeerAddressChecks;
 import io.omnipaxos.spring.validation.ShutdownBudget;
 import io.omnipaxos.statemachine.StateMachine;
 import java.lang.reflect.Method;
@@ -39,6 +42,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -68,12 +72,23 @@ class NodeConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
+    Deployment omniPaxosDeployment(Environment environment) {
+        return Deployment.of(environment);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
     NodeSettings omniPaxosNodeSettings(
             DerivedSettings omniPaxosDerivedSettings,
             OmniPaxosConnectionDetails omniPaxosConnectionDetails,
             Environment environment) {
         NodeSettings settings = omniPaxosDerivedSettings.nodeSettings(
                 omniPaxosConnectionDetails.peers(), omniPaxosConnectionDetails.join() != null);
+        if (PeerAddressChecks.isTrial(omniPaxosConnectionDetails)) {
+            settings = settings.toBuilder()
+                    .bootstrap(settings.bootstrap().withQuorum())
+                    .build();
+        }
         return ShutdownBudget.fit(settings, omniPaxosDerivedSettings.takeoverTime(settings), environment);
     }
 
@@ -84,12 +99,14 @@ class NodeConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             NodeSettings omniPaxosNodeSettings,
             OmniPaxosConnectionDetails omniPaxosConnectionDetails,
+            Deployment omniPaxosDeployment,
             ApplicationContext context) {
         return PropertiesStorage.factory(
                 omniPaxosDerivedSettings,
                 omniPaxosNodeSettings,
                 omniPaxosConnectionDetails,
-                new DefaultCluster(context));
+                new DefaultCluster(context),
+                omniPaxosDeployment);
     }
 
     @Bean
@@ -230,16 +247,21 @@ class NodeConfiguration {
             Leaderships omniPaxosLeaderships,
             ObjectProvider<JsonMapper> jsonMapper,
             Coordinator omniPaxosCoordinator,
+            HeapBudget omniPaxosHeapBudget,
             BeanFactory beanFactory) {
+        MapLimits limits = omniPaxosDerivedSettings.mapLimits();
+        LongSupplier share = omniPaxosHeapBudget.share(
+                HeapBudget.Kind.MAPS, "", omniPaxosServices.maps().store()::footprint);
         CurrentWork work = new CurrentWork(omniPaxosNode.leadership(), omniPaxosLeaderships);
         return new ReplicatedMaps(
                 omniPaxosServices.mapLog(omniPaxosNode),
                 omniPaxosServices.maps(),
                 omniPaxosNodeSettings.appendTimeout().plus(ANSWER_MARGIN),
-                omniPaxosDerivedSettings.mapLimits(),
+                limits,
                 WatchThreads.of(omniPaxosNodeSettings.pid()),
                 Json.ofApplication(jsonMapper, beanFactory),
                 // Asking the work would draw the token of a lock.
-                () -> omniPaxosCoordinator.boundTokens().length > 0 || work.hasToken());
+                () -> omniPaxosCoordinator.boundTokens().length > 0 || work.hasToken(),
+                omniPaxosDerivedSettings.properties().map().maxTotalSize() == null ? share : limits::maxTotalBytes);
     }
 }

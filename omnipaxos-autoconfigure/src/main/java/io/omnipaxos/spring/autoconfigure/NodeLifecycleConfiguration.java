@@ -59,6 +59,7 @@ class NodeLifecycleConfiguration {
             OmniPaxosConnectionDetails omniPaxosConnectionDetails,
             PeerSecurity omniPaxosPeerSecurity,
             ObjectProvider<HttpTransportFactory> omniPaxosTransportFactory,
+            Deployment omniPaxosDeployment,
             ApplicationContext context) {
         boolean isHttp = omniPaxosTransportFactory.getIfAvailable() != null;
         return new DeploymentChecks(
@@ -67,6 +68,7 @@ class NodeLifecycleConfiguration {
                 omniPaxosConnectionDetails,
                 omniPaxosPeerSecurity,
                 isHttp,
+                omniPaxosDeployment,
                 context);
     }
 

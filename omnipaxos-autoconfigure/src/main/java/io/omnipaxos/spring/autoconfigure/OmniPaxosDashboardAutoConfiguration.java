@@ -6,6 +6,7 @@ import io.omnipaxos.internal.dashboard.EndpointPageActions;
 import io.omnipaxos.internal.dashboard.PageActions;
 import io.omnipaxos.internal.overview.BriefSupplier;
 import io.omnipaxos.internal.overview.Overview;
+import io.omnipaxos.internal.overview.PageDetails;
 import io.omnipaxos.spring.actuate.NodeDescription;
 import io.omnipaxos.spring.actuate.OmniPaxosEndpoint;
 import io.omnipaxos.spring.dashboard.DashboardActions;
@@ -72,23 +73,33 @@ public final class OmniPaxosDashboardAutoConfiguration {
                 omniPaxosNode::runningWork,
                 omniPaxosDerivedSettings.leaseDuration(),
                 StringUtils.trimTrailingCharacter(environment.getProperty("spring.mvc.servlet.path", ""), '/'),
-                omniPaxosDashboardActions.getIfAvailable());
+                omniPaxosDashboardActions.getIfAvailable(),
+                details(omniPaxosDerivedSettings));
     }
 
     @Bean
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
     DashboardDataController.ForServlet omniPaxosDashboardDataController(
-            Overview omniPaxosOverview, ObjectProvider<PageActions> omniPaxosDashboardActions) {
+            Overview omniPaxosOverview,
+            DerivedSettings omniPaxosDerivedSettings,
+            ObjectProvider<PageActions> omniPaxosDashboardActions) {
         return new DashboardDataController.ForServlet(
-                omniPaxosOverview::read, omniPaxosDashboardActions.getIfAvailable());
+                omniPaxosOverview::read, omniPaxosDashboardActions.getIfAvailable(), details(omniPaxosDerivedSettings));
     }
 
     @Bean
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
     DashboardDataController.ForWebFlux omniPaxosReactiveDashboardDataController(
-            Overview omniPaxosOverview, ObjectProvider<PageActions> omniPaxosDashboardActions) {
+            Overview omniPaxosOverview,
+            DerivedSettings omniPaxosDerivedSettings,
+            ObjectProvider<PageActions> omniPaxosDashboardActions) {
         return new DashboardDataController.ForWebFlux(
-                omniPaxosOverview::read, omniPaxosDashboardActions.getIfAvailable());
+                omniPaxosOverview::read, omniPaxosDashboardActions.getIfAvailable(), details(omniPaxosDerivedSettings));
+    }
+
+    private static PageDetails details(DerivedSettings settings) {
+        return new PageDetails(
+                settings.properties().dashboard().showDetails() == OmniPaxosProperties.Dashboard.ShowDetails.ALWAYS);
     }
 
     /** The page, for native images. */

@@ -57,11 +57,11 @@ import org.springframework.validation.Validator;
  * @param redis Publication of the leader in Redis, which takes no part in elections.
  * @param dashboard Live view of the cluster.
  * @param singleNode Whether this node may run without peers. Such a node always leads, so several of them all run leader-only work. True
- *     confirms a single instance, and false fails startup. Defaults to allowing it, with the health detail singleNode, and with a warning
- *     if there are signs of several replicas.
+ *     confirms a single instance, and false fails startup. Defaults to false in a deployed process, which runs on a cloud platform or was
+ *     started by a container runtime or service manager. Tests and other processes may run alone, with the health detail singleNode.
  * @param featureLevel Feature level, from 1 to 4, to raise the cluster to once all members support it. This node does not agree to raise it
  *     further. Defaults to the newest level in a new cluster; an existing one keeps its level.
- * @param bootstrap Whether a node with an empty storage may create an empty cluster. Set it to never after the first start.
+ * @param bootstrap Whether a node with an empty storage may create an empty cluster, once all members have responded.
  * @param recovery Restore from a backup, and quorum recovery.
  * @param mode Where the log is kept: on the nodes themselves, or in the database of the application.
  * @param database Tables of database mode.
@@ -400,7 +400,7 @@ public record OmniPaxosProperties(
                 health,
                 map,
                 redis,
-                new Dashboard(false));
+                new Dashboard(false, null, Dashboard.ShowDetails.WHEN_AUTHORIZED));
     }
 
     /** Where the log is kept. */
@@ -432,7 +432,7 @@ public record OmniPaxosProperties(
      *     its running work does not count.
      * @param timeout How long a run may take, unless its annotation sets a timeout. Zero means no timeout. Defaults to
      *     no timeout.
-     * @param maxKeys Maximum number of keys of one keyed job, which is also limited to one key for each 4 kB of heap above 48 MB. Of a
+     * @param maxKeys Maximum number of keys of one keyed job, whose keys also count 4 kB each towards the heap budget. Of a
      *     longer list, the keys that have run before continue, and then those that are due first. The excess is reported as a problem.
      * @param keyRemovalDelay How long the record of a key is kept after no node lists it, from 1 second to 7 days, and at least four
      *     refresh intervals. A key supplier must return within half of that time.
@@ -479,7 +479,7 @@ public record OmniPaxosProperties(
     /**
      * Lease that covers all names and locks of this process.
      *
-     * @param duration How long names and locks outlast a crashed process, from the election timeout to less than a day. Defaults to nine
+     * @param duration How long names and locks outlast a crashed process, from the election timeout to less than a day. Defaults to eleven
      *     election timeouts, or six if the lease is never extended. A shorter session shortens the pause that a long run survives, and
      *     below about three election timeouts a failover can end all sessions. Database mode uses the lease duration instead.
      */
@@ -523,7 +523,8 @@ public record OmniPaxosProperties(
      *
      * @param maxKeyLength Maximum number of characters in a lock key or in the name of a leadership, up to 4096.
      * @param maxLocks Number of taken locks in the cluster at which this node rejects further keys. Unless it is set, locks are also
-     *     limited to a quarter of the maximum heap size, at 500 bytes per lock, 8 per key character and 200 per waiter.
+     *     limited by the heap budget, and to a quarter of the maximum heap size, at 500 bytes per lock, 8 per key character and 200 per
+     *     waiter.
      * @param maxWaiters Maximum number of unfinished lock requests of this node.
      * @param longHeld Keys that are held for long on purpose, and are not reported as stuck while they have a holder. An
      *     asterisk matches any text. Defaults to none.
@@ -568,7 +569,8 @@ public record OmniPaxosProperties(
     /**
      * Restore from a backup, and quorum recovery.
      *
-     * @param restoreFrom Backup file to create the cluster from. Ignored unless all nodes are empty. Defaults to none.
+     * @param restoreFrom Backup file to create the cluster from. A node with data that does not stem from it fails to start. Defaults
+     *     to none.
      * @param survivor Survivor id of the node to recover the cluster from, as shown in its log and endpoint. Defaults to none.
      * @param minimumToken Value that all fencing tokens exceed after a restore or recovery, up to 9,000,000,000,000,000. Needed only if a
      *     clock was wrong.
@@ -607,7 +609,7 @@ public record OmniPaxosProperties(
      */
     public record Lease(
             @Nullable Duration duration,
-            @DefaultValue("1%") String maxClockDrift,
+            @DefaultValue("10%") String maxClockDrift,
             @DefaultValue("false") boolean interruptOnLoss) {}
 
     /**
@@ -667,11 +669,12 @@ public record OmniPaxosProperties(
      *     application's port.
      * @param address Network address to which the dedicated peer port binds. Defaults to all addresses.
      * @param sharedSecret Shared secret that signs the messages between peers, with at least 32 random characters. Whitespace is
-     *     significant. This or an SSL bundle is required as soon as a peer is on another host.
+     *     significant. This or an SSL bundle is required as soon as a peer is on another host. Defaults to the content of
+     *     .omnipaxos-secret in the home directory, which is generated, if all peers are on the loopback interface.
      * @param sharedSecretPrevious Previous secret, also used to sign and verify messages during secret rotation.
      *     Defaults to none.
-     * @param sslBundle Name of the SSL bundle for mutual TLS between peers. Without a shared secret, it authenticates the peers, and all
-     *     their URLs must use https. Defaults to none.
+     * @param sslBundle Name of the SSL bundle for mutual TLS between peers. All their URLs must then use https. Without a shared secret,
+     *     it authenticates the peers. Defaults to none.
      * @param reversedStreams Whether peers receive on connections that they open themselves, so that their messages need no request
      *     threads. Otherwise, this node exchanges requests and responses with all peers.
      */
@@ -828,7 +831,8 @@ public record OmniPaxosProperties(
      *     less if a key and two values would not fit into one message.
      * @param maxEntries Maximum number of entries in one map.
      * @param maxSize Maximum total size of the keys and values in one map.
-     * @param maxTotalSize Maximum estimated heap use of all maps together. Defaults to half of the maximum heap size.
+     * @param maxTotalSize Maximum estimated heap use of all maps together. Defaults to what the heap budget leaves, and at most half of the
+     *     maximum heap size.
      */
     public record Limits(
             @DefaultValue("512B") DataSize maxKeySize,
@@ -861,17 +865,19 @@ public record OmniPaxosProperties(
      * @param directActions Whether every client that may post to /omnipaxos-dashboard/** can perform the live view's actions, regardless of
      *     the port and the security rules of the endpoint. Defaults to sending them from the browser to the endpoint, with a warning if
      *     that is impossible. False turns that warning off. Both ways require unrestricted endpoint access.
+     * @param showDetails When the live view shows keys and the messages of exceptions.
      */
     public record Dashboard(
             @DefaultValue("false") boolean enabled,
-            @Nullable Boolean directActions) {
+            @Nullable Boolean directActions,
+            @DefaultValue("when-authorized") ShowDetails showDetails) {
 
-        @ConstructorBinding
-        public Dashboard {}
-
-        /** Creates the properties without direct actions. */
-        public Dashboard(boolean enabled) {
-            this(enabled, null);
+        /** To whom details are shown. */
+        public enum ShowDetails {
+            /** To authenticated users. */
+            WHEN_AUTHORIZED,
+            /** To every client that reaches the page. */
+            ALWAYS
         }
     }
 

@@ -10,11 +10,9 @@ import io.omnipaxos.internal.overview.StuckLocks;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.node.RestartableNode;
-import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.util.List;
-import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -48,13 +46,12 @@ class OverviewConfiguration {
             StuckLocks omniPaxosStuckLocks,
             RunOnceRecords omniPaxosRunOnceRecords,
             LeaderTasks omniPaxosLeaderTasks,
-            ObjectProvider<StorageFactory> omniPaxosStorageFactory,
             ObjectProvider<ScheduledJobs> omniPaxosScheduledJobs,
             ObjectProvider<LeaderLifecycles> omniPaxosLeaderLifecycles,
             ObjectProvider<Overview.WriteAccess> omniPaxosWriteAccess) {
         LeaderLifecycles lifecycles = omniPaxosLeaderLifecycles.getIfAvailable();
         Overview.WriteAccess access = omniPaxosWriteAccess.getIfAvailable();
-        StorageFactory storage = omniPaxosStorageFactory.getIfUnique();
+
         return new Overview(new Overview.Sources(
                 omniPaxosNode::status,
                 omniPaxosDerivedSettings.properties().mode() != OmniPaxosProperties.Mode.DATABASE,
@@ -66,7 +63,6 @@ class OverviewConfiguration {
                 omniPaxosRunOnceRecords,
                 lifecycles == null ? List::of : lifecycles::problems,
                 omniPaxosLeaderTasks::status,
-                () -> Optional.ofNullable(PropertiesStorage.problem(storage)),
                 access != null && access.permitted(),
                 Clock.systemUTC()));
     }

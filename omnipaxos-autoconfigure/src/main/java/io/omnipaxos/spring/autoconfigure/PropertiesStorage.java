@@ -17,11 +17,9 @@ import io.omnipaxos.storage.memory.MemoryStorage;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.util.ClassUtils;
 
 /** The storage that the properties name. */
@@ -37,23 +35,38 @@ final class PropertiesStorage {
             DerivedSettings settings,
             NodeSettings node,
             OmniPaxosConnectionDetails connectionDetails,
-            DefaultCluster cluster) {
+            DefaultCluster cluster,
+            Deployment deployment) {
         return switch (settings.properties().storage().type()) {
             case FILE ->
-                files(settings.storageDirectory().toAbsolutePath().normalize(), node, connectionDetails, cluster);
+                files(
+                        settings.storageDirectory().toAbsolutePath().normalize(),
+                        node,
+                        connectionDetails,
+                        cluster,
+                        deployment);
             case REDIS -> throw withoutRedis();
             case MEMORY -> memory(settings, node);
         };
     }
 
     private static StorageFactory files(
-            Path directory, NodeSettings node, OmniPaxosConnectionDetails connectionDetails, DefaultCluster cluster) {
+            Path directory,
+            NodeSettings node,
+            OmniPaxosConnectionDetails connectionDetails,
+            DefaultCluster cluster,
+            Deployment deployment) {
         boolean mayBeEmptied = TemporaryDirectory.contains(directory);
         if (mayBeEmptied) {
             PeerAddressChecks.elsewhere(connectionDetails).ifPresent(peer -> refuse(directory, peer));
         }
+        if (deployment.detected()
+                && !PeerAddressChecks.isTrial(connectionDetails)
+                && (mayBeEmptied || Volumes.isEphemeral(directory, deployment.losesRoot()))) {
+            throw withoutVolume(directory);
+        }
         FileStorageSettings files = FileStorageSettings.of(directory, node.clusterId(), node.pid());
-        StorageFactory opener = () -> {
+        return () -> {
             if (mayBeEmptied) {
                 LOGGER.warn(
                         "Node {} has its files in {}, below the temporary directory, which the system may empty at"
@@ -64,33 +77,24 @@ final class PropertiesStorage {
             } else {
                 LOGGER.info("Node {} has its files in {}", node.pid(), directory);
             }
+            cluster.checkOwner(directory, node.clusterId());
             PodStorage pod = DerivedProperties.storage(cluster.context());
             Storage storage =
                     pod == null ? FileStorage.open(files) : pod.open(directory, () -> FileStorage.open(files));
-            cluster.checkOwner(directory, node.clusterId());
+            cluster.recordOwner(directory);
             if (node.configuration().nodes().size() == 1 && !PeerAddressChecks.hasPeers(connectionDetails)) {
                 warnOfStoredPeers(node.pid(), storage.state().membership(), directory);
             }
             return storage;
         };
-        return CloudPlatform.KUBERNETES.isActive(cluster.context().getEnvironment())
-                ? new InPod(opener, directory)
-                : opener;
     }
 
-    /** Returns why an open storage does not outlast its pod, or null. */
-    static @Nullable String problem(@Nullable StorageFactory factory) {
-        return factory instanceof InPod files ? PodVolumes.problem(files.directory()) : null;
-    }
-
-    private record InPod(StorageFactory opener, Path directory) implements StorageFactory {
-
-        @Override
-        public Storage open() {
-            Storage storage = opener.open();
-            Optional.ofNullable(problem(this)).ifPresent(LOGGER::warn);
-            return storage;
-        }
+    private static OmniPaxosStartupException withoutVolume(Path directory) {
+        return new OmniPaxosStartupException(List.of(new StartupFault(
+                "This process is deployed, but its log in " + directory
+                        + " is not on a persistent volume: run-once work would run again, and fencing tokens would repeat",
+                "Mount a persistent volume and name it in omnipaxos.storage.directory, or use omnipaxos.mode=database."
+                        + " If nothing needs to outlast a restart, set omnipaxos.storage.type=memory.")));
     }
 
     /** The stored membership holds, because a member whose settings are missing must not lead beside its cluster. */

@@ -14,6 +14,8 @@ import org.springframework.validation.Errors;
 /** Looks at what proves to each other that nodes are peers. What is printed of a fault shows no secret. */
 final class SecurityChecks {
 
+    static final int LEAST_SECRET_LENGTH = 32;
+
     private final DerivedSettings settings;
     private final Transport transport;
     private final Errors errors;
@@ -24,6 +26,11 @@ final class SecurityChecks {
         this.errors = errors;
     }
 
+    /** Returns null instead of a placeholder whose variable is not set. */
+    static @Nullable String resolved(@Nullable String secret) {
+        return secret == null || PropertyText.unsetVariable(secret) != null ? null : secret;
+    }
+
     void run() {
         checkVariables(
                 "shared-secret", transport.sharedSecret(), "set it to a long random string, the same on every node");
@@ -32,6 +39,14 @@ final class SecurityChecks {
                 transport.sharedSecretPrevious(),
                 "set it to the former secret, or remove omnipaxos.transport.shared-secret-previous");
         checkPreviousSecret();
+        String secret = resolved(transport.sharedSecret());
+        if (secret != null && secret.length() < LEAST_SECRET_LENGTH) {
+            reject(
+                    "transport",
+                    "has a shared-secret of less than " + LEAST_SECRET_LENGTH
+                            + " characters; write the result of 'openssl rand -base64 32'. To keep a running cluster, move the"
+                            + " short one to omnipaxos.transport.shared-secret-previous until all nodes have restarted");
+        }
         if (transport.sharedSecret() == null && transport.sslBundle() == null) {
             checkLoopback();
         } else if (transport.sharedSecret() == null) {

@@ -36,7 +36,7 @@ final class TimingChecks {
             reject("lease.duration", "must be from 500ms to 1h in database mode; leave it out for 5s");
         }
         if (checkDrift() && settings.maxClockDrift() > 0.2) {
-            reject("lease.maxClockDrift", "must be at most 20% in database mode; leave it out for 1%");
+            reject("lease.maxClockDrift", "must be at most 20% in database mode; leave it out for 10%");
         }
     }
 
@@ -63,7 +63,7 @@ final class TimingChecks {
         } catch (NumberFormatException notANumber) {
             // Reported below, as a number out of range is.
         }
-        reject("lease.maxClockDrift", "must be a fraction from 0 to below 1 or a percentage; write 0.01 or 1%");
+        reject("lease.maxClockDrift", "must be a fraction from 0 to below 1 or a percentage; write 0.1 or 10%");
         return false;
     }
 
@@ -105,7 +105,7 @@ final class TimingChecks {
         double ticks = 4 / usable < 5 ? 4 / usable : 1 / (usable - 0.6);
         if (ticks < 0 || ticks > 1000) {
             return "with that much drift no lease can be kept: lower omnipaxos.lease.max-clock-drift, for example to"
-                    + " 1%";
+                    + " 10%";
         }
         // The limit itself is too short, and a rounding error can put it just below a whole number.
         int whole = (int) Math.floor(ticks + 1e-9) + 1;

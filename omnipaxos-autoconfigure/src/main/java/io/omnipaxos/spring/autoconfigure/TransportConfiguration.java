@@ -8,6 +8,7 @@ import io.omnipaxos.spring.transport.HttpTransport;
 import io.omnipaxos.spring.transport.HttpTransportSettings;
 import io.omnipaxos.spring.transport.PeerSecurity;
 import io.omnipaxos.spring.validation.PeerAddressChecks;
+import java.nio.file.Path;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -21,14 +22,20 @@ import org.springframework.context.annotation.Conditional;
 class TransportConfiguration {
 
     @Bean
-    PeerSecurity omniPaxosPeerSecurity(DerivedSettings omniPaxosDerivedSettings, ObjectProvider<SslBundles> bundles) {
+    PeerSecurity omniPaxosPeerSecurity(
+            DerivedSettings omniPaxosDerivedSettings,
+            OmniPaxosConnectionDetails omniPaxosConnectionDetails,
+            ObjectProvider<SslBundles> bundles) {
         OmniPaxosProperties.Transport transport =
                 omniPaxosDerivedSettings.properties().transport();
         String bundle = transport.sslBundle();
+        String secret = SecurityChecks.resolved(transport.sharedSecret());
+        String previous = secret == null ? null : SecurityChecks.resolved(transport.sharedSecretPrevious());
+        if (secret == null && bundle == null && PeerAddressChecks.isTrial(omniPaxosConnectionDetails)) {
+            secret = HostSecret.in(Path.of(System.getProperty("user.home")));
+        }
         return new PeerSecurity(
-                transport.sharedSecret(),
-                transport.sharedSecretPrevious(),
-                bundle == null ? null : BundledTls.of(bundle, bundles.getIfAvailable()));
+                secret, previous, bundle == null ? null : BundledTls.of(bundle, bundles.getIfAvailable()));
     }
 
     @Bean

@@ -4,25 +4,34 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
 
-/** Finds out from the mount table of Linux whether a directory is lost with its pod. */
-final class PodVolumes {
+/** Finds out from the mount table of Linux whether a directory is lost with its container. */
+final class Volumes {
 
     private static final int MOUNT_POINT = 4;
 
-    private PodVolumes() {}
+    /** The last is where containerd keeps a volume that only the image declares. */
+    private static final Pattern EPHEMERAL = Pattern.compile(
+            " - (tmpfs|overlay|fuse.fuse-overlayfs) |kubernetes.io~empty-dir|io.containerd.grpc.v1.cri/containers/");
 
-    /** Returns null if the directory is on a volume, or if that is unknown. */
-    static @Nullable String problem(Path directory) {
+    private Volumes() {}
+
+    /** Returns false if the directory, which need not exist, is on a volume, or if that is unknown. */
+    static boolean isEphemeral(Path directory, boolean losesRoot) {
+        Path existing = directory;
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
         try {
-            return problem(directory.toRealPath().toString(), Files.readAllLines(Path.of("/proc/self/mountinfo")));
+            return isEphemeral(
+                    existing.toRealPath().toString(), Files.readAllLines(Path.of("/proc/self/mountinfo")), losesRoot);
         } catch (IOException unknown) {
-            return null;
+            return false;
         }
     }
 
-    static @Nullable String problem(String directory, List<String> mounts) {
+    static boolean isEphemeral(String directory, List<String> mounts, boolean losesRoot) {
         int longest = 0;
         boolean ephemeral = false;
         for (String mount : mounts) {
@@ -30,15 +39,10 @@ final class PodVolumes {
                     mount.split(" ", -1)[MOUNT_POINT].replace("\\040", " ").replaceFirst("/?$", "/");
             if ((directory + "/").startsWith(point) && point.length() >= longest) {
                 longest = point.length();
-                ephemeral =
-                        point.equals("/") || mount.contains(" - tmpfs ") || mount.contains("kubernetes.io~empty-dir");
+                ephemeral = (losesRoot && point.equals("/"))
+                        || EPHEMERAL.matcher(mount).find();
             }
         }
-        return ephemeral
-                ? "The log in " + directory
-                        + " is not on a persistent volume: if most pods are replaced at once, data is lost and fencing tokens repeat."
-                        + " Mount a volume at /var/lib/omnipaxos, and set omnipaxos.storage.directory=/var/lib/omnipaxos/omnipaxos."
-                        + " Replace one pod at a time, and wait until it votes. With fewer than three pods, take a backup first, and restore it"
-                : null;
+        return ephemeral;
     }
 }

@@ -20,15 +20,20 @@ public final class IgnoredProperties {
 
     /** Warns about those of the names below {@code omnipaxos} that have a value, or properties below them. */
     public static void warn(Environment environment, String mode, List<String> names) {
+        List<String> set = withValue(environment, names);
+        if (!set.isEmpty()) {
+            LOG.warn("These settings have no effect with omnipaxos.mode={}: {}", mode, String.join(", ", set));
+        }
+    }
+
+    /** Returns those of the names that have a value, with their prefix. */
+    public static List<String> withValue(Environment environment, List<String> names) {
         Binder binder = PropertyBinder.of(environment);
-        List<String> set = names.stream()
+        return names.stream()
                 .map(name -> "omnipaxos." + name)
                 .filter(name ->
                         !binder.bind(name, String.class).orElse("").isEmpty() || hasDescendant(environment, name))
                 .toList();
-        if (!set.isEmpty()) {
-            LOG.warn("These settings have no effect with omnipaxos.mode={}: {}", mode, String.join(", ", set));
-        }
     }
 
     private static boolean hasDescendant(Environment environment, String name) {

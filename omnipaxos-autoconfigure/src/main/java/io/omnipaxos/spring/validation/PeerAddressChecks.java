@@ -9,13 +9,9 @@ import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Whether peers at their addresses can be told from strangers, wherever the addresses come from. */
 public final class PeerAddressChecks {
-
-    private static final Logger LOG = LoggerFactory.getLogger(PeerAddressChecks.class);
 
     private PeerAddressChecks() {}
 
@@ -31,26 +27,21 @@ public final class PeerAddressChecks {
                 .findFirst();
     }
 
-    /** The first address at which anybody could pass for a peer. */
+    /** Whether there are peers, and all of them are on the loopback interface, as in a trial. */
+    public static boolean isTrial(OmniPaxosConnectionDetails connectionDetails) {
+        return addresses(connectionDetails).findAny().isPresent()
+                && elsewhere(connectionDetails).isEmpty();
+    }
+
+    /** The first address at which anybody could pass for a peer, or that the certificates do not protect. */
     public static Optional<StartupFault> fault(PeerSecurity security, OmniPaxosConnectionDetails connectionDetails) {
         if (security.isOpen()) {
             return elsewhere(connectionDetails).map(PeerAddressChecks::unprotected);
         }
-        if (security.restsOnCertificates()) {
-            return addresses(connectionDetails)
-                    .filter(PeerAddressChecks::isPlain)
-                    .findFirst()
-                    .map(PeerAddressChecks::plain);
-        }
-        if (security.tls() != null) {
-            addresses(connectionDetails)
-                    .filter(PeerAddressChecks::isPlain)
-                    .forEach(url -> LOG.warn(
-                            "Messages to the peer at {} are signed but not encrypted:"
-                                    + " omnipaxos.transport.ssl-bundle applies to https only",
-                            url));
-        }
-        return Optional.empty();
+        return addresses(connectionDetails)
+                .filter(url -> security.tls() != null && isPlain(url))
+                .findFirst()
+                .map(PeerAddressChecks::plain);
     }
 
     private static Stream<URI> addresses(OmniPaxosConnectionDetails connectionDetails) {
@@ -74,8 +65,8 @@ public final class PeerAddressChecks {
 
     private static StartupFault plain(URI url) {
         return new StartupFault(
-                "Peers are authenticated only by the certificates of omnipaxos.transport.ssl-bundle, but the peer at "
-                        + url + " is not reached by https",
-                "Write https:// in the URLs of peers. " + TlsAdvice.WITHOUT_ENCRYPTION + ".");
+                "omnipaxos.transport.ssl-bundle is set, but the peer at " + url + " is not reached by https",
+                "Write https:// in the URLs of peers. " + TlsAdvice.WITHOUT_ENCRYPTION
+                        + ". A bundle that only serves forwarded requests belongs in omnipaxos.routing.ssl-bundle.");
     }
 }

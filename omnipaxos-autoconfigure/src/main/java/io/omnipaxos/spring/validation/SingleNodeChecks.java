@@ -4,11 +4,11 @@ import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.binding.PropertyBinder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
@@ -28,13 +28,18 @@ public final class SingleNodeChecks {
     private SingleNodeChecks() {}
 
     /** Checks a node that has no peers and joins no cluster. */
-    public static Optional<StartupFault> fault(@Nullable Boolean allowed) {
-        return Boolean.FALSE.equals(allowed)
-                ? Optional.of(
-                        new StartupFault(
-                                "omnipaxos.single-node is false, but no peers are configured: every replica would lead",
-                                "Set omnipaxos.peers or omnipaxos.join, omnipaxos.mode=database for identical replicas, or omnipaxos.single-node=true if only one instance runs."))
-                : Optional.empty();
+    public static Optional<StartupFault> fault(@Nullable Boolean allowed, boolean deployed) {
+        if (Objects.requireNonNullElse(allowed, !deployed)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new StartupFault(
+                        (allowed == null ? "This process is deployed" : "omnipaxos.single-node is false")
+                                + ", but no peers are configured: every replica would lead",
+                        "For several replicas, set omnipaxos.mode=database, omnipaxos.peers or omnipaxos.join, and check the spelling of"
+                                + " OMNIPAXOS_ variables. For a single one, set omnipaxos.single-node=true, put omnipaxos.storage.directory"
+                                + " on a persistent volume, and stop the old instance before the new one starts (on Kubernetes, with the"
+                                + " strategy Recreate). If nothing needs to outlast a restart, omnipaxos.storage.type=memory replaces the volume."));
     }
 
     /** Warns if something suggests that such a node is one of several. */
@@ -52,10 +57,7 @@ public final class SingleNodeChecks {
 
     private static List<String> signs(boolean hasOnlyEmptyPeers, Environment environment) {
         List<String> signs = new ArrayList<>();
-        CloudPlatform platform = CloudPlatform.getActive(environment);
-        if (platform != null && platform != CloudPlatform.NONE) {
-            signs.add("it runs on " + platform);
-        }
+
         Binder binder = PropertyBinder.of(environment);
         for (String name : CLUSTER_PROPERTIES) {
             String value = binder.bind(name, String.class).orElse("");

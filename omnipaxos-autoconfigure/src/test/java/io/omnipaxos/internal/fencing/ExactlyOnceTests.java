@@ -286,7 +286,7 @@ class ExactlyOnceTests {
     void logInMemoryReplacesTheTokenOfAnEarlierStart() {
         Work work = context.getBean(Work.class);
         work.fenced(() -> {});
-        JDBC.update("update omnipaxos_fence set token = 1000000 where resource_kind = 'leader'");
+        JDBC.update("update omnipaxos_fence set token = 2 * token where resource_kind = 'leader'");
 
         work.fenced(ExactlyOnceTests::insertInvoice);
 
@@ -301,7 +301,7 @@ class ExactlyOnceTests {
             await().until(durable.getBean(Leadership.class)::isLeader);
             Work work = durable.getBean(Work.class);
             work.fenced(() -> {});
-            JDBC.update("update omnipaxos_fence set token = 1000000 where cluster_id = 'reset'");
+            JDBC.update("update omnipaxos_fence set token = 2 * token where cluster_id = 'reset'");
 
             assertThatExceptionOfType(StaleTokenException.class)
                     .isThrownBy(() -> work.fenced(ExactlyOnceTests::insertInvoice))

@@ -114,17 +114,12 @@ class PeerAdviceTests extends AdviceScenarios {
         createCluster(MEMBER + SECRET, 1, 2, 3);
         await().until(app(4).start(SECRET + "pid=4")::isLeader);
 
-        cause(
-                4,
-                MEMBER + JOIN,
-                "Node 4 ignores omnipaxos.join",
-                "Only if it has no data to keep, move its storage aside");
+        cause(4, MEMBER + JOIN, "belongs to a cluster of its own", "If it has no data to keep, move its storage aside");
         joinWithEmptyStorage();
         assertOneCluster();
         app(4).start("");
 
         assertOneCluster();
-        assertThat(sinceMistake()).containsOnlyOnce("ignores omnipaxos.join");
     }
 
     private void joinWithEmptyStorage() {

@@ -284,7 +284,7 @@ class PeerPatternTests {
     private List<String> derive(MockEnvironment environment, String host, String properties) {
         // No request can be sent to this path, so no peer is asked for its id.
         environment.setProperty("omnipaxos.transport.path", "/");
-        environment.setProperty("omnipaxos.transport.shared-secret", "a secret of this test alone");
+        environment.setProperty("omnipaxos.transport.shared-secret", "a secret that only this test knows");
         TestPropertyValues.of(Stream.of(properties.split(" +")).map("omnipaxos."::concat))
                 .applyTo(environment);
         context = new GenericApplicationContext();

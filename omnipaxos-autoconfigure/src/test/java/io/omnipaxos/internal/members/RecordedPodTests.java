@@ -58,7 +58,7 @@ class RecordedPodTests {
                 "--omnipaxos.pid=1",
                 "--omnipaxos.peer-url-pattern=http://127.0.0.{pid}:" + FreePorts.one(),
                 "--omnipaxos.transport.address=127.0.0.1",
-                "--omnipaxos.transport.shared-secret=a secret of this test alone",
+                "--omnipaxos.transport.shared-secret=a secret that only this test knows",
                 "--management.metrics.use-global-registry=false",
                 "--spring.main.banner-mode=off");
         await().atMost(Duration.ofMinutes(2)).until(context.getBean(Leadership.class)::isLeader);

@@ -375,7 +375,7 @@ class ActionIntegrationTests {
     }
 
     private static NodeStatus.PeerStatus peer(long pid) {
-        return new NodeStatus.PeerStatus(pid, true, null, null, null, null, null);
+        return new NodeStatus.PeerStatus(pid, true, null, null, null, null, null, false);
     }
 
     @Configuration(proxyBeanMethods = false)

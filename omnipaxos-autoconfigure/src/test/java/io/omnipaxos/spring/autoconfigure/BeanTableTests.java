@@ -198,6 +198,8 @@ class BeanTableTests {
         unlessSwitchedOff(
                 "NamesConfiguration.omniPaxosCoordinator",
                 "NamesConfiguration.omniPaxosIdleNames",
+                "NamesConfiguration.omniPaxosHeapBudget",
+                "NodeConfiguration.omniPaxosDeployment",
                 "NodeLifecycleConfiguration.omniPaxosNameChecks",
                 "NodeLifecycleConfiguration.omniPaxosApplicationCondition",
                 "NodeConfiguration.omniPaxosNodeSettings",
@@ -407,6 +409,7 @@ class BeanTableTests {
                         "NodeLifecycleConfiguration.omniPaxosDeploymentChecks",
                         "NodeLifecycleConfiguration.omniPaxosReadmissionWait",
                         "NamesConfiguration.omniPaxosIdleNames",
+                        "NamesConfiguration.omniPaxosHeapBudget",
                         "NamesConfiguration.omniPaxosPausedPollers",
                         "NamesConfiguration.omniPaxosPollerDrain",
                         "NodeLifecycleConfiguration.omniPaxosNameChecks",

@@ -60,7 +60,11 @@ class DashboardAutoConfigurationTests {
     }
 
     private static String state(ApplicationContext context) {
-        return new String(context.getBean(DashboardController.class).state().getBody(), StandardCharsets.UTF_8);
+        return new String(
+                context.getBean(DashboardController.class)
+                        .state(() -> "operator")
+                        .getBody(),
+                StandardCharsets.UTF_8);
     }
 
     @Test

@@ -140,7 +140,7 @@ class HttpIntegrationTests {
                 0,
                 SnapshotStatus.NONE,
                 MessageCounts.NONE,
-                List.of(new NodeStatus.PeerStatus(2, false, null, null, null, null, "connection refused")),
+                List.of(new NodeStatus.PeerStatus(2, false, null, null, null, null, "connection refused", false)),
                 0,
                 List.of(),
                 List.of());

@@ -51,7 +51,7 @@ class OmniPaxosPropertiesTests {
             assertThat(node.tickInterval()).isEqualTo(Duration.ofMillis(50));
             assertThat(node.electionTicks()).isEqualTo(10);
             assertThat(node.resendTicks()).isEqualTo(5);
-            assertThat(node.maxClockDrift()).isEqualTo(0.01);
+            assertThat(node.maxClockDrift()).isEqualTo(0.1);
             assertThat(node.drainTimeout()).isEqualTo(Duration.ofSeconds(10));
             assertThat(node.revokeTimeout()).isEqualTo(Duration.ofSeconds(10));
             assertThat(node.maxMessageBytes()).isEqualTo(1 << 20);
@@ -261,9 +261,9 @@ class OmniPaxosPropertiesTests {
         lease.duration=0s                         | lease.duration              | must be positive
         lease.duration=600ms                      | lease.duration              | longer than the election timeout of 500ms
         lease.duration=200ms                      | lease.duration              | write at least 5 ticks
-        lease.max-clock-drift=a lot               | lease.max-clock-drift         | write 0.01 or 1%
-        lease.max-clock-drift=100%                | lease.max-clock-drift         | write 0.01 or 1%
-        lease.max-clock-drift=-0.1                | lease.max-clock-drift         | write 0.01 or 1%
+        lease.max-clock-drift=a lot               | lease.max-clock-drift         | write 0.1 or 10%
+        lease.max-clock-drift=100%                | lease.max-clock-drift         | write 0.1 or 10%
+        lease.max-clock-drift=-0.1                | lease.max-clock-drift         | write 0.1 or 10%
         lease.max-clock-drift=40%                 | election-tick-timeout         | lower omnipaxos.lease.max-clock-drift
         transport.path=messages                   | transport.path              | begin with /
         transport.path=/                          | transport.path              | begin with /
@@ -494,7 +494,7 @@ class OmniPaxosPropertiesTests {
         threeNodes
                 .withPropertyValues(
                         "omnipaxos.peers.2=http://10.0.0.2:8082",
-                        "omnipaxos.transport.shared-secret=hush",
+                        "omnipaxos.transport.shared-secret=hush, this is a secret of 32 letters",
                         "omnipaxos.transport.shared-secret-previous=hush hush")
                 .run(context -> assertThat(context.getBean(OmniPaxosProperties.class))
                         .asString()
@@ -505,7 +505,8 @@ class OmniPaxosPropertiesTests {
     void refuseTheSameSecretTwiceWithoutPrintingIt() {
         threeNodes
                 .withPropertyValues(
-                        "omnipaxos.transport.shared-secret=hush", "omnipaxos.transport.shared-secret-previous=hush")
+                        "omnipaxos.transport.shared-secret=hush, this is a secret of 32 letters",
+                        "omnipaxos.transport.shared-secret-previous=hush, this is a secret of 32 letters")
                 .run(context -> assertThat(analysis(context).getDescription())
                         .contains("Property: omnipaxos.transport", "the same secret in shared-secret and")
                         .doesNotContain("hush"));

@@ -76,15 +76,25 @@ class PeerSecurityTests {
                 .withPropertyValues(
                         "omnipaxos.peers.2=https://127.0.0.1:" + FreePorts.one(),
                         "omnipaxos.transport.ssl-bundle=peers",
-                        "omnipaxos.transport.shared-secret=hush",
+                        "omnipaxos.transport.shared-secret=hush, this is a secret of 32 letters",
                         "omnipaxos.transport.shared-secret-previous=hush before")
                 .run(context -> {
                     PeerSecurity security = context.getBean(PeerSecurity.class);
-                    assertThat(security.secret()).isEqualTo("hush");
+                    assertThat(security.secret()).isEqualTo("hush, this is a secret of 32 letters");
                     assertThat(security.previousSecret()).isEqualTo("hush before");
                     assertThat(security.tls()).isNotNull();
                     assertThat(security.toString()).doesNotContain("hush");
                 });
+    }
+
+    @Test
+    void refusesABundleBesideASecretIfAPeerIsNotReachedByHttps() {
+        node.withPropertyValues(bundle("peers"))
+                .withPropertyValues(
+                        "omnipaxos.peers.2=http://127.0.0.1:" + FreePorts.one(),
+                        "omnipaxos.transport.ssl-bundle=peers",
+                        "omnipaxos.transport.shared-secret=hush, this is a secret of 32 letters")
+                .run(context -> assertFault(context, "is not reached by https", "omnipaxos.routing.ssl-bundle"));
     }
 
     @Test
@@ -161,7 +171,7 @@ class PeerSecurityTests {
                 .run(context -> assertFault(
                         context, "the peer at http://192.0.2.7:8080 is not reached by https", "Write https://"));
         node.withUserConfiguration(AddressElsewhere.class)
-                .withPropertyValues("omnipaxos.transport.shared-secret=hush")
+                .withPropertyValues("omnipaxos.transport.shared-secret=hush, this is a secret of 32 letters")
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
@@ -216,7 +226,7 @@ class PeerSecurityTests {
     @Test
     void needsNoCertificatesOnTheSharedPortWhereThereIsASecret() {
         onSharedPort()
-                .withPropertyValues("omnipaxos.transport.shared-secret=hush")
+                .withPropertyValues("omnipaxos.transport.shared-secret=hush, this is a secret of 32 letters")
                 .run(context -> assertThat(context).hasNotFailed());
     }
 

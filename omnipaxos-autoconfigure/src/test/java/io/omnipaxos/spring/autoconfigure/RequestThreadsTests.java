@@ -120,7 +120,7 @@ class RequestThreadsTests {
     }
 
     private static NodeStatus.PeerStatus silentFor(long pid, long millis) {
-        return new NodeStatus.PeerStatus(pid, millis < 1000, Duration.ofMillis(millis), null, null, null, null);
+        return new NodeStatus.PeerStatus(pid, millis < 1000, Duration.ofMillis(millis), null, null, null, null, false);
     }
 
     @Test

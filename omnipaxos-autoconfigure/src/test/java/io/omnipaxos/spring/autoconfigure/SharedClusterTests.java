@@ -41,15 +41,16 @@ class SharedClusterTests {
     Path directory;
 
     @Test
-    void secondApplicationInADirectoryStartsWithAWarningEachTime(CapturedOutput output) {
+    void secondApplicationInADirectoryIsRefusedAndLeavesItToTheFirst() {
         startOnFiles("orders");
 
-        startOnFiles("billing");
-        startOnFiles("billing");
+        runner.withPropertyValues("omnipaxos.storage.directory=" + directory, "spring.application.name=billing")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("'orders'", "'billing'", directory.toString()));
 
-        assertThat(warnings(output))
-                .hasSize(2)
-                .allSatisfy(line -> assertThat(line).contains("'orders'", "'billing'", directory.toString()));
+        startOnFiles("orders");
     }
 
     @Test

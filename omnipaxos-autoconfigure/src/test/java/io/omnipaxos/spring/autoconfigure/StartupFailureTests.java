@@ -231,7 +231,7 @@ class StartupFailureTests {
                         "omnipaxos.storage.directory=" + temporary,
                         "omnipaxos.pid=1",
                         "omnipaxos.peers.2=http://192.0.2.2:8080",
-                        "omnipaxos.transport.shared-secret=hush",
+                        "omnipaxos.transport.shared-secret=hush, this is a secret of 32 letters",
                         "omnipaxos.transport.port=0"),
                 "would be in " + temporary + ", below the temporary directory.*such as http://192.0.2.2:8080",
                 "Set omnipaxos.storage.directory to a persistent directory");

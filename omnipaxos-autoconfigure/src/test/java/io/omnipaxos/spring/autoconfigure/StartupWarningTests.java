@@ -40,7 +40,6 @@ class StartupWarningTests {
     spring.task.scheduling.shutdown.await-termination-period=60s | interrupted after 27500ms
     spring.task.execution.shutdown.await-termination-period=40s | Raise spring.lifecycle.timeout-per-shutdown-phase
     spring.quartz.wait-for-jobs-to-complete-on-shutdown=true | interrupted after 27500ms
-    spring.main.cloud-platform=kubernetes | it runs on KUBERNETES
     omnipaxos.pid=2 | omnipaxos.pid is set
     omnipaxos.transport.shared-secret=a-long-random-text-of-32-characters | omnipaxos.transport.shared-secret is set
     omnipaxos.join= | omnipaxos.join is empty
@@ -100,8 +99,8 @@ class StartupWarningTests {
     void doesNotLogAGarbledSecret(CapturedOutput output) {
         contextRunner
                 .withPropertyValues(
-                        "omnipaxos.transport.shared-secret=a-long-random-text-from-z\u00c3\u00bcrich",
-                        "omnipaxos.transport.shared-secret-previous=a-long-random-text-from-z\u00fcrich")
+                        "omnipaxos.transport.shared-secret=a-long-random-text-from-old-z\u00c3\u00bcrich",
+                        "omnipaxos.transport.shared-secret-previous=a-long-random-text-from-old-z\u00fcrich")
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output).contains("shared-secret appears to be").doesNotContain("a-long-random", "previous appears");

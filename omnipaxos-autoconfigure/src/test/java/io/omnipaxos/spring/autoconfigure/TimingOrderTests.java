@@ -29,10 +29,10 @@ class TimingOrderTests {
 
     @ParameterizedTest
     @CsvSource({
-        "tick-interval,    50ms,  2500, 3600,  4500,  5000",
-        "tick-interval,    200ms, 10000, 14400, 18000, 18400",
+        "tick-interval,    50ms,  2500, 3600,  5500,  5000",
+        "tick-interval,    200ms, 10000, 14400, 22000, 18400",
         "session.duration, 30s,   2500, 3600,  30000, 5000",
-        "session.duration, 3s,    2190, 2190,  3000,  5000",
+        "session.duration, 3s,    1704, 1704,  3000,  5000",
         "session.duration, 1s,    0,    0,     1000,  5000",
         "lease.duration,   500ms, 0,    0,     3000,  5000"
     })

@@ -105,9 +105,9 @@ class WrittenPropertiesTests {
 
     @Test
     void aLineEndOfASecretIsKeptAndToldWithoutTheSecret(CapturedOutput output) {
-        environment(Map.of("OMNIPAXOS_TRANSPORT_SHAREDSECRET", "hush\r"))
+        environment(Map.of("OMNIPAXOS_TRANSPORT_SHAREDSECRET", "hush, this is a secret of 32 letters\r"))
                 .run(context -> assertThat(properties(context).transport().sharedSecret())
-                        .isEqualTo("hush\r"));
+                        .isEqualTo("hush, this is a secret of 32 letters\r"));
 
         assertThat(output)
                 .contains("omnipaxos.transport.shared-secret begins or ends with whitespace or a line break")
@@ -118,7 +118,10 @@ class WrittenPropertiesTests {
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '`',
-            value = {"\"hush\" | begins and ends with a quote", "hush # of all nodes | has what looks like a comment"})
+            value = {
+                "\"hush, this is a secret of 32 letters\" | begins and ends with a quote",
+                "hush # the secret that all nodes share | has what looks like a comment"
+            })
     void whatOneFileTakesForAPartOfASecretIsTold(String written, String words, CapturedOutput output) {
         environment(Map.of("OMNIPAXOS_TRANSPORT_SHAREDSECRET", written))
                 .run(context -> assertThat(properties(context).transport().sharedSecret())

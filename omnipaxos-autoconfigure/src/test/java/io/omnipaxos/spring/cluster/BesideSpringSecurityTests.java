@@ -47,7 +47,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Timeout(120)
 class BesideSpringSecurityTests {
 
-    private static final String SECRET = "a secret of this test alone";
+    private static final String SECRET = "a secret that only this test knows";
     private static final List<String> PATHS_OF_PEERS = List.of("/omnipaxos/messages", "/omnipaxos/members");
 
     private final HttpClient client = HttpClient.newHttpClient();

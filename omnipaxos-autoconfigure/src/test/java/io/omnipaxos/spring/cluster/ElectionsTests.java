@@ -25,7 +25,7 @@ class ElectionsTests {
                 "http",
                 pid -> List.of(
                         "--omnipaxos.election=" + name,
-                        "--omnipaxos.transport.shared-secret=x y z 0 1 2 3 4 5 6 7 8 9"))) {
+                        "--omnipaxos.transport.shared-secret=a secret that only this test knows"))) {
             ConfigurableApplicationContext first = nodes.awaitLeader();
             long token = ThreeNodes.token(first);
             assertThat(first.getBean(RestartableNode.class)

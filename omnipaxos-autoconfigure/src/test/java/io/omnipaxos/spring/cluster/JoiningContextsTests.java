@@ -114,7 +114,7 @@ class JoiningContextsTests {
                 "--omnipaxos.election-tick-timeout=100",
                 "--omnipaxos.storage.type=memory",
                 "--omnipaxos.transport.port=" + URI.create(urls.get(pid)).getPort(),
-                "--omnipaxos.transport.shared-secret=a secret of this test alone",
+                "--omnipaxos.transport.shared-secret=a secret that only this test knows",
                 "--management.metrics.use-global-registry=false",
                 "--spring.main.banner-mode=off"));
         contexts.put(

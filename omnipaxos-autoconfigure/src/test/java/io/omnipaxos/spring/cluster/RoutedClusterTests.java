@@ -55,7 +55,7 @@ class RoutedClusterTests {
                         "--server.port=" + webPorts.get(pid - 1),
                         "--server.servlet.context-path=/app" + pid,
                         "--omnipaxos.advertised-url=" + url(pid),
-                        "--omnipaxos.transport.shared-secret=a secret of this test alone",
+                        "--omnipaxos.transport.shared-secret=a secret that only this test knows",
                         "--management.endpoints.web.exposure.include=omnipaxos"),
                 Orders.class);
         ConfigurableApplicationContext leader = nodes.awaitLeader();

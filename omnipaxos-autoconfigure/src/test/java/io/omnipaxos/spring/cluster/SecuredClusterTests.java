@@ -27,7 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 class SecuredClusterTests {
 
     private static final String[] ALL = {"node-1", "node-2", "node-3"};
-    private static final String SECRET = "--omnipaxos.transport.shared-secret=a secret of this test alone";
+    private static final String SECRET = "--omnipaxos.transport.shared-secret=a secret that only this test knows";
 
     /** Nobody is to lose a leadership here, however busy the machine is. */
     private static final String LONG_LEASE = "--omnipaxos.election-tick-timeout=100";

@@ -53,7 +53,7 @@ class ThreeContextsTests {
                     "--omnipaxos.election-tick-timeout=100",
                     "--omnipaxos.storage.type=memory",
                     "--omnipaxos.transport.port=" + ports.get(pid - 1),
-                    "--omnipaxos.transport.shared-secret=a secret of this test alone",
+                    "--omnipaxos.transport.shared-secret=a secret that only this test knows",
                     "--management.metrics.use-global-registry=false",
                     "--spring.main.banner-mode=off"));
             for (int peer = 1; peer <= 3; peer++) {

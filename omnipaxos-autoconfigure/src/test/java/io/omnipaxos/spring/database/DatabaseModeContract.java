@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -345,6 +347,28 @@ abstract class DatabaseModeContract {
         assertThat(back.map().get("database")).contains("2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"database", "embedded"})
+    void aBackupIsRefusedBesideDataThatDoesNotStemFromIt(String mode, @TempDir Path directory) throws IOException {
+        String[] backups = new String[2];
+        for (int index = 0; index < backups.length; index++) {
+            Instance source = start("omnipaxos.mode=embedded", "omnipaxos.storage.type=memory");
+            source.awaitToken();
+            source.map().put("source", "backup " + index);
+            backups[index] = restoreFrom(source, directory.resolve("backup-" + index));
+        }
+        Function<String, Instance> startWith = backup ->
+                start("omnipaxos.mode=" + mode, "omnipaxos.storage.directory=" + directory.resolve("log"), backup);
+        Instance restored = startWith.apply(backups[0]);
+        restored.awaitToken();
+        restored.context().close();
+
+        assertThatThrownBy(() -> startWith.apply(backups[1]))
+                .rootCause()
+                .hasMessageContaining("not known to stem from this backup");
+        assertThat(startWith.apply(backups[0]).map().get("source")).contains("backup 0");
+    }
+
     private static String restoreFrom(Instance source, Path file) throws IOException {
         try (InputStream backup = source.node().backup().join().open()) {
             Files.copy(backup, file);
@@ -420,6 +444,30 @@ abstract class DatabaseModeContract {
                         .map()
                         .get("key"))
                 .contains("value");
+    }
+
+    @Test
+    void aClusterIdThatIsAddedInARollingUpdateIsRefused() {
+        Instance running = start("spring.application.name=shop", "omnipaxos.cluster-id=omnipaxos");
+        running.awaitToken();
+
+        assertThat(faultOf("spring.application.name=shop", "omnipaxos.cluster-id=shop-prod")
+                        .description())
+                .contains("would have a second leader");
+        assertThat(start("spring.application.name=shop-staging", "omnipaxos.cluster-id=staging")
+                        .awaitToken())
+                .isPositive();
+    }
+
+    @Test
+    void noClusterIsCreatedWhileThePeersOfEmbeddedModeAreConfigured() {
+        assertThatThrownBy(() -> start("omnipaxos.cluster-size=3"))
+                .rootCause()
+                .hasMessageContaining("may not create one");
+
+        start().awaitToken();
+
+        assertThat(start("omnipaxos.cluster-size=3").context().isRunning()).isTrue();
     }
 
     StartupFault faultOf(String... properties) {

@@ -234,12 +234,12 @@ class H2DatabaseModeTests extends DatabaseModeContract {
     void contextCanBeRestartedAndSubscribersGetTheCommandsAfterTheSnapshot() {
         Instance only = start();
         long token = only.awaitToken();
-        long snapshot = only.node().snapshot().join();
 
         only.context().stop();
         only.context().start();
 
         assertThat(only.awaitToken()).isGreaterThan(token);
+        long snapshot = only.node().snapshot().join();
         long index = only.map().put("key", "value").index();
         assertThat(reactor.adapter.JdkFlowAdapter.flowPublisherToFlux(
                                 only.node().commits(snapshot + 1))

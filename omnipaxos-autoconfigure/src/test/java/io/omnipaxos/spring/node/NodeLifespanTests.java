@@ -2,6 +2,7 @@ package io.omnipaxos.spring.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -211,7 +212,7 @@ class NodeLifespanTests {
 
         assertThat(output).contains("1 locks are still held");
         assertThat(lock.isHeld()).isFalse();
-        assertThat(locks().tryLock("held")).isEmpty();
+        assertThatThrownBy(() -> locks().tryLock("held")).hasMessageContaining("have yet to expire");
     }
 
     @Test

@@ -45,6 +45,7 @@ final class NodeCommand {
         }
         line.add("--omnipaxos.storage.directory=" + directory.resolve("node-" + pid));
         line.add("--omnipaxos.dashboard.enabled=true");
+        line.add("--omnipaxos.dashboard.show-details=always");
         // Enables the live view's actions. Like the demo's own, they have no login, and are reachable from this machine
         // only.
         line.add("--management.endpoint.omnipaxos.access=unrestricted");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.effect.Failover;
 import io.omnipaxos.internal.dashboard.DashboardDataController;
 import io.omnipaxos.internal.dashboard.PageActions;
+import io.omnipaxos.internal.overview.PageDetails;
 import io.omnipaxos.internal.overview.Reply;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.actuate.BallotDescription;
@@ -78,7 +79,8 @@ class LiveViewPageTests {
 
         @Bean
         DashboardController dashboard() {
-            return new DashboardController(() -> node, () -> List.of(WORK), Duration.ofMillis(500), "", null);
+            return new DashboardController(
+                    () -> node, () -> List.of(WORK), Duration.ofMillis(500), "", null, new PageDetails(true));
         }
 
         /** Like Spring Security's setup for single-page applications, it offers a masked token but expects the cookie's value. */
@@ -103,7 +105,8 @@ class LiveViewPageTests {
 
         @Bean
         DashboardDataController.ForServlet data() {
-            return new DashboardDataController.ForServlet(LiveViewPageTests::read, new RecordedActions());
+            return new DashboardDataController.ForServlet(
+                    LiveViewPageTests::read, new RecordedActions(), new PageDetails(true));
         }
     }
 

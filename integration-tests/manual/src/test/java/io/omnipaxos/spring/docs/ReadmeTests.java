@@ -192,7 +192,7 @@ class ReadmeTests {
     }
 
     private static StandardEnvironment environment(String yaml) throws IOException {
-        return environment(yaml, Map.of("NODE", "2", "OMNIPAXOS_SECRET", "a long random text"));
+        return environment(yaml, Map.of("NODE", "2", "OMNIPAXOS_SECRET", "a secret that only this test knows"));
     }
 
     private static StandardEnvironment environment(String yaml, Map<String, Object> variables) throws IOException {

@@ -110,7 +110,7 @@ class ScalingTests {
                 "--omnipaxos.election-tick-timeout=100",
                 "--omnipaxos.storage.directory=" + volumes.resolve("data-app-" + (pid - 1)),
                 "--omnipaxos.transport.port=" + URI.create(urls.get(pid)).getPort(),
-                "--omnipaxos.transport.shared-secret=a secret of this test alone",
+                "--omnipaxos.transport.shared-secret=a secret that only this test knows",
                 "--management.metrics.use-global-registry=false",
                 "--spring.main.banner-mode=off"));
         pods.put(

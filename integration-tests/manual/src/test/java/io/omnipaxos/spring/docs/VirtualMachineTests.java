@@ -204,7 +204,7 @@ class VirtualMachineTests {
 
     private static NodeOnHost node() {
         Map<String, String> complete = new HashMap<>(variables);
-        complete.put("OMNIPAXOS_TRANSPORT_SHAREDSECRET", "a long random text");
+        complete.put("OMNIPAXOS_TRANSPORT_SHAREDSECRET", "a secret that only this test knows");
         return NodeOnHost.bind(Variables.into(new StandardEnvironment(), complete), "machine");
     }
 

@@ -3,6 +3,7 @@ package io.omnipaxos.internal.database;
 import io.omnipaxos.apply.ApplyWatch;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.backup.Backup;
+import io.omnipaxos.backup.BackupHeader;
 import io.omnipaxos.backup.BackupSource;
 import io.omnipaxos.backup.RestoreException;
 import io.omnipaxos.cluster.Ballot;
@@ -157,20 +158,34 @@ final class DatabaseLog implements Log, DatabaseReplica.Listener {
         if (tables.readCluster() != null) {
             hasSeenCluster = true;
             if (file != null) {
-                LOG.warn(
-                        "Ignoring omnipaxos.recovery.restore-from: the database already has cluster {}. Remove the setting if the restore is complete; otherwise stop all replicas and delete the cluster's rows",
-                        settings.clusterId());
+                requireRestored(file);
             }
         } else if (file != null) {
-            restore(Restores.verify(file, settings, host));
+            restore(file);
         } else if (!settings.bootstrap().allowed()) {
             throw new RestoreException(
                     "The database has no cluster '" + settings.clusterId() + "', and this replica may not create one.",
-                    "Check the data source and omnipaxos.cluster-id, or set omnipaxos.recovery.restore-from. For a first start, remove omnipaxos.bootstrap=never.");
+                    "Check the data source and omnipaxos.cluster-id, or set omnipaxos.recovery.restore-from. For a first start, remove"
+                            + " omnipaxos.bootstrap=never, and omnipaxos.peers, cluster-size and join. The nodes of embedded mode must have stopped.");
         }
     }
 
-    private void restore(Backup backup) {
+    private void requireRestored(BackupSource file) {
+        long identity = Objects.requireNonNull(tables.readCluster()).identity();
+        Restores.requireRestored(
+                file,
+                header -> identity >>> Integer.SIZE == originOf(header),
+                "cluster '" + settings.clusterId() + "' in the database",
+                "stop all replicas, and delete the cluster's rows");
+    }
+
+    /** The upper half of a restored cluster's identity. The lower one is random. */
+    private static long originOf(BackupHeader header) {
+        return ClusterIdentity.hash(header.index() + "/" + header.stateChecksum()) >>> Integer.SIZE;
+    }
+
+    private void restore(BackupSource file) {
+        Backup backup = Restores.verify(file, settings, host);
         long base = Restores.baseIndex(
                 settings,
                 host,
@@ -178,11 +193,11 @@ final class DatabaseLog implements Log, DatabaseReplica.Listener {
                 backup.header().created().toEpochMilli());
         try (InputStream state = backup.state().open()) {
             applier.verify(backup);
-            if (replica.create(state, base)) {
+            if (replica.create(state, base, originOf(backup.header()))) {
                 LOG.info("Node {} restored the backup. Fencing tokens continue above {}", label(), base);
             } else {
-                LOG.warn(
-                        "Ignoring omnipaxos.recovery.restore-from: another replica created the cluster first. This is expected if it restored the same backup");
+                // Another replica was faster.
+                requireRestored(file);
             }
         } catch (IOException failure) {
             throw new RestoreException(

@@ -174,7 +174,8 @@ final class EmbeddedLog implements Log, Notice.Visitor {
         this.leaderlessWatch = new LeaderlessWatch(
                 settings.pid(),
                 settings.electionTimeout().multipliedBy(LEADERLESS_PATIENCE),
-                node -> quorumWatch.lacksVote(node, view.status(), host.nanos()));
+                node -> quorumWatch.lacksVote(
+                        node, Objects.requireNonNull(view.status()).eligible(), host.nanos()));
         long owner = ClusterIdentity.deriveId(storageId, ReplicaStepper.boot(storage));
         this.sessions = new PeerSessions(
                 runtime, view, loop, transport, applier::appliedIndex, this::isStalled, diskWatch, owner);
@@ -462,14 +463,16 @@ final class EmbeddedLog implements Log, Notice.Visitor {
 
     private void watchForLeader() {
         Clearance clearance = view.clearance();
-        boolean restricted = clearance != null && !clearance.mayVote() && candidacy != LeaderlessWatch.Candidacy.ENDED;
+        boolean restricted = clearance != null
+                && clearance.level() != Clearance.Level.FULL
+                && candidacy != LeaderlessWatch.Candidacy.ENDED;
         String news = leaderlessWatch.news(
                 view.node().leaderless(),
                 restricted ? LeaderlessWatch.Candidacy.RESTRICTED : candidacy,
                 view.configuration(),
                 transport::connections);
         if (news != null) {
-            LOG.warn(directory.withNames(news));
+            LOG.atLevel(leaderlessWatch.level()).log(directory.withNames(news));
         }
         advice.tick(
                 view.leader() == null && candidacy != LeaderlessWatch.Candidacy.ENDED

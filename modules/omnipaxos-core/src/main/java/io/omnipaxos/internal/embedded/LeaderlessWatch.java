@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /** Finds out why there has been no leader for long, in words for the log; each reason once. The loop's. */
 final class LeaderlessWatch {
@@ -17,10 +18,13 @@ final class LeaderlessWatch {
     enum Candidacy {
         NOT_YET,
         STANDS,
-        /** It may not vote, as while it waits to restore a backup. */
+        /** It may not vote or lead, as while it waits for a member or to restore a backup. */
         RESTRICTED,
         ENDED
     }
+
+    /** For this long, the other nodes may still be starting. */
+    private static final Duration START = Duration.ofMinutes(1);
 
     private final long pid;
     private final Duration patience;
@@ -28,6 +32,7 @@ final class LeaderlessWatch {
     private String present = "";
     private Duration presentSince = Duration.ZERO;
     private @Nullable String told;
+    private boolean starting = true;
     private volatile boolean hadSlowWrite;
 
     /**
@@ -58,6 +63,10 @@ final class LeaderlessWatch {
             Candidacy candidacy,
             ClusterConfiguration configuration,
             Supplier<Map<Long, PeerConnection>> connections) {
+        if (starting && (leaderless == null || leaderless.compareTo(START) >= 0)) {
+            starting = false;
+            told = null;
+        }
         if (leaderless == null || candidacy == Candidacy.ENDED) {
             present = "";
             told = null;
@@ -75,6 +84,11 @@ final class LeaderlessWatch {
         told = reason;
         return "node " + pid + " has known no leader for " + leaderless.toMillis() + " ms: " + reason
                 + advice(connections.get());
+    }
+
+    /** Returns the level of the news. Waiting for the first leader is normal for a while, and what lasts longer is then told again. */
+    Level level() {
+        return starting ? Level.INFO : Level.WARN;
     }
 
     /** Not part of the reason, because the errors of a busy peer alternate. */
@@ -98,7 +112,7 @@ final class LeaderlessWatch {
                     + missing;
         }
         if (candidacy == Candidacy.RESTRICTED) {
-            return "this node may not vote yet; the advice in its log and at the endpoint says what it waits for";
+            return "this node may not vote or lead yet; the advice in its log and at the endpoint says what it waits for";
         }
         if (hadSlowWrite && candidacy == Candidacy.STANDS) {
             return "a write to its storage took longer than the election timeout, so check the disks of all nodes";

@@ -4,13 +4,15 @@ import io.omnipaxos.internal.prose.PeerErrors;
 import io.omnipaxos.message.ElectionMessage.HeartbeatReply;
 import io.omnipaxos.message.ElectionMessage.Vote;
 import io.omnipaxos.message.LearningMessage.Decided;
+import io.omnipaxos.message.LearningMessage.Fetch;
+import io.omnipaxos.message.LearningMessage.Handshake;
+import io.omnipaxos.message.LearningMessage.Introduction;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.replica.ReplicaStatus;
 import io.omnipaxos.transport.PeerConnection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /** Tells a lost quorum from one that responds. Reaching a peer does not suffice, because it may have lost its disk. Thread-safe. */
 final class QuorumWatch {
@@ -23,6 +25,9 @@ final class QuorumWatch {
 
     private final Map<Long, Long> sentLog = new ConcurrentHashMap<>();
 
+    /** When each peer last asked for the log or for its admission, which one without a vote does all the time. */
+    private final Map<Long, Long> asked = new ConcurrentHashMap<>();
+
     QuorumWatch(long pid, Duration electionTimeout) {
         this.pid = pid;
         this.recentNanos = electionTimeout.multipliedBy(4).toNanos();
@@ -33,6 +38,8 @@ final class QuorumWatch {
             voted.put(from, now);
         } else if (message instanceof Decided) {
             sentLog.put(from, now);
+        } else if (message instanceof Introduction || message instanceof Fetch || message instanceof Handshake) {
+            asked.put(from, now);
         }
     }
 
@@ -53,10 +60,9 @@ final class QuorumWatch {
         return count >= Math.max(quorums.read(), quorums.write());
     }
 
-    /** A node that has no vote cannot tell that of the others, because it does not ask for theirs. */
-    boolean lacksVote(long node, @Nullable ReplicaStatus replica, long now) {
-        boolean eligible = replica != null && replica.eligible();
-        return node == pid ? !eligible : eligible && !isRecent(voted, node, now);
+    /** A silent peer may only have stalled. A node that has no vote cannot tell that of the others, because it does not ask for theirs. */
+    boolean lacksVote(long node, boolean eligible, long now) {
+        return node == pid ? !eligible : eligible && isRecent(asked, node, now) && !isRecent(voted, node, now);
     }
 
     private boolean isRecent(Map<Long, Long> times, long peer, long now) {

@@ -89,7 +89,8 @@ final class Restoration {
                 backup == null
                         ? 0
                         : ClusterIdentity.hash(
-                                backup.header().index() + "/" + backup.header().stateChecksum()));
+                                backup.header().index() + "/" + backup.header().stateChecksum()),
+                bootstrap.needsAllMembers());
     }
 
     private @Nullable ClusterIdentity identity() {
@@ -152,9 +153,14 @@ final class Restoration {
             return null;
         }
         if (!interrupted && (identity() != null || storage.state().acceptedIndex() > 0)) {
-            LOG.warn(
-                    "Ignoring omnipaxos.recovery.restore-from: the storage of node {} already belongs to a cluster. Remove the setting if the restore is complete; otherwise stop all nodes and move their storage aside",
-                    settings.pid());
+            ClusterIdentity own = identity();
+            Restores.requireRestored(
+                    file,
+                    header -> own != null
+                            && own.baseIndex() > header.index()
+                            && own.predecessor() == header.clusterIdentity(),
+                    "the storage of node " + settings.pid(),
+                    "stop all nodes, and move their storage aside");
             return null;
         }
         return Restores.verify(file, settings, host);

@@ -106,7 +106,8 @@ public final class NodeStatusReport {
                 connection.roundTrip(),
                 heard == null ? null : heard.happy(),
                 heard == null ? null : heard.leader(),
-                connection.error());
+                connection.error(),
+                connection.streaming());
     }
 
     /** @param hanging for how long the storage has hung, null if it does not */

@@ -7,6 +7,7 @@ import io.omnipaxos.backup.RestoreException;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,35 @@ public final class Restores {
                 header.created(),
                 header.possiblyStale() ? " without a leader: it is possibly stale" : "");
         return verified;
+    }
+
+    /**
+     * Checks a backup that is configured although there is data already. That data must stem from it, or work would resume with other
+     * data than the operator expects.
+     *
+     * @param holder names what has the data
+     * @param emptying says how to remove the data
+     */
+    public static void requireRestored(
+            BackupSource file, Predicate<BackupHeader> isOrigin, String holder, String emptying) {
+        BackupHeader header;
+        try {
+            header = Backup.verify(file).header();
+        } catch (RestoreException unreadable) {
+            LOG.warn(
+                    "Ignoring omnipaxos.recovery.restore-from: {} has data, and the backup cannot be read. Remove the setting if the"
+                            + " restore is complete; otherwise correct it, {}",
+                    holder,
+                    emptying);
+            return;
+        }
+        if (!isOrigin.test(header)) {
+            throw new RestoreException(
+                    "omnipaxos.recovery.restore-from is set, but " + holder
+                            + " has data that is not known to stem from this backup.",
+                    "To keep that data, remove the setting. To replace it with the backup, " + emptying + ".");
+        }
+        LOG.info("The backup in omnipaxos.recovery.restore-from has been restored, so the setting can be removed");
     }
 
     /** Returns the index at which a restored log continues: the time in microseconds, so that fencing tokens rise. */

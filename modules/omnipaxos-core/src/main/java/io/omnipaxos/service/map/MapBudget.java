@@ -3,6 +3,7 @@ package io.omnipaxos.service.map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -12,12 +13,12 @@ import java.util.function.Supplier;
 public final class MapBudget {
 
     private final MapStore store;
-    private final long maxBytes;
+    private final LongSupplier limit;
     private final AtomicLong reserved = new AtomicLong();
 
-    public MapBudget(MapStore store, long maxBytes) {
+    public MapBudget(MapStore store, LongSupplier limit) {
         this.store = store;
-        this.maxBytes = maxBytes;
+        this.limit = limit;
     }
 
     /**
@@ -26,6 +27,7 @@ public final class MapBudget {
      * @return the outcome, or empty if the command was not proposed
      */
     public <T> Optional<CompletableFuture<T>> propose(MapCommand command, Supplier<CompletableFuture<T>> proposal) {
+        long maxBytes = limit.getAsLong();
         // Far from the limit, an upper bound avoids locking the maps.
         long bound = MapContents.footprint(command.map()) + MapContents.footprint(command.key(), command.value());
         long bytes = store.footprint() + reserved.get() + bound <= maxBytes / 2 ? bound : store.growth(command);

@@ -167,7 +167,7 @@ public final class MapStore implements StateMachine {
     }
 
     /** The estimated heap use of all maps, in bytes. */
-    long footprint() {
+    public long footprint() {
         return footprint;
     }
 

@@ -47,7 +47,7 @@ public final class LockTable {
     /** The last token from level 4. It runs ahead of the index, so names do not follow it: their tokens are compared with a leader's. */
     private long highestToken;
 
-    private long footprint;
+    private volatile long footprint;
 
     /** Identifies one request for a lock. */
     public record Request(long session, long number) {}

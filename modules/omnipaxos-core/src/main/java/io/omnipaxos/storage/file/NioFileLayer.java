@@ -6,11 +6,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,9 @@ class NioFileLayer implements FileLayer {
 
     /** There a directory cannot be opened, and the names in it are journaled without being forced. */
     private static final boolean WINDOWS = File.separatorChar == '\\';
+
+    /** Before the umask applies. The group keeps its access, because a volume may be shared through it. */
+    private static final Set<PosixFilePermission> PERMISSIONS = PosixFilePermissions.fromString("rw-rw----");
 
     private final DeletedFiles deleted = new DeletedFiles();
 
@@ -65,13 +72,24 @@ class NioFileLayer implements FileLayer {
 
     @Override
     public OpenFile open(Path file) throws IOException {
+        try {
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+            if (permissions.retainAll(PERMISSIONS)) {
+                Files.setPosixFilePermissions(file, permissions);
+            }
+        } catch (UnsupportedOperationException | FileSystemException notOurs) {
+            // Windows, or a file whose owner has decided.
+        }
         return new ChannelFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
     @Override
     public OpenFile create(Path file) throws IOException {
-        return new ChannelFile(FileChannel.open(
-                file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW));
+        var options = Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
+        return new ChannelFile(
+                file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                        ? FileChannel.open(file, options, PosixFilePermissions.asFileAttribute(PERMISSIONS))
+                        : FileChannel.open(file, options));
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.event.Level;
 
 class LeaderlessWatchTest {
 
@@ -62,6 +63,15 @@ class LeaderlessWatchTest {
     }
 
     @Test
+    void theWaitForTheFirstLeaderBecomesAWarningAfterAMinute() {
+        assertThat(reason(Map.of())).contains("does not reach");
+        assertThat(watch.level()).isEqualTo(Level.INFO);
+
+        assertThat(watch.news(Duration.ofMinutes(1), STANDS, THREE, Map::of)).contains("does not reach");
+        assertThat(watch.level()).isEqualTo(Level.WARN);
+    }
+
+    @Test
     void namesThePeerPortIfAPeerTimesOut() {
         var busy = Map.of(2L, new PeerConnection(false, LONG, null, "timed out after 250 ms: http://node-2"));
         assertThat(watch.news(Duration.ZERO, STANDS, THREE, Map::of)).isNull();
@@ -102,7 +112,7 @@ class LeaderlessWatchTest {
                 .isNull();
 
         assertThat(watch.news(LONG, RESTRICTED, THREE, () -> Map.of(2L, REACHED)))
-                .contains("may not vote yet")
+                .contains("may not vote or lead yet")
                 .doesNotContain("omnipaxos.participate");
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * lease (0.5 s) &lt; extended lease (2.5 s) &le; grace (3.6 s) &lt; longest failover (4.1 s)
- * longest failover + age of the last renewal (0.31 s) &le; session (4.5 s), less clock drift
+ * longest failover + age of the last renewal (0.4 s) &le; session (5.5 s), less clock drift
  * longest failover &lt; timeout of a call (5 s)
  * </pre>
  *

@@ -1,12 +1,14 @@
 package io.omnipaxos.internal.dashboard;
 
 import io.omnipaxos.internal.actions.PageRequest;
+import io.omnipaxos.internal.overview.PageDetails;
 import io.omnipaxos.internal.overview.Reply;
 import io.omnipaxos.spring.actuate.MadeByConfiguration;
 import io.omnipaxos.spring.json.Json;
 import java.security.Principal;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,7 @@ public abstract class DashboardDataController {
 
     private final BiFunction<String, Map<String, String>, Reply> sections;
     private final @Nullable PageActions actions;
+    private final PageDetails details;
     private final AsyncTaskExecutor executor = new SimpleAsyncTaskExecutor("omnipaxos-dashboard-");
 
     /**
@@ -51,9 +54,12 @@ public abstract class DashboardDataController {
      * @param actions null if the page may only read
      */
     private DashboardDataController(
-            BiFunction<String, Map<String, String>, Reply> sections, @Nullable PageActions actions) {
+            BiFunction<String, Map<String, String>, Reply> sections,
+            @Nullable PageActions actions,
+            PageDetails details) {
         this.sections = sections;
         this.actions = actions;
+        this.details = details;
     }
 
     /** Reads on the request's thread, because some authentication filters do not cover an asynchronous dispatch. */
@@ -61,14 +67,19 @@ public abstract class DashboardDataController {
     @Conditional(MadeByConfiguration.class)
     public static class ForServlet extends DashboardDataController {
 
-        public ForServlet(BiFunction<String, Map<String, String>, Reply> sections, @Nullable PageActions actions) {
-            super(sections, actions);
+        public ForServlet(
+                BiFunction<String, Map<String, String>, Reply> sections,
+                @Nullable PageActions actions,
+                PageDetails details) {
+            super(sections, actions, details);
         }
 
         @GetMapping(DATA)
         public ResponseEntity<byte[]> read(
-                @PathVariable("section") String section, @RequestParam Map<String, String> query) {
-            return super.reply(section, query);
+                @PathVariable("section") String section,
+                @RequestParam Map<String, String> query,
+                @Nullable Principal user) {
+            return super.reply(section, query, user);
         }
     }
 
@@ -77,14 +88,19 @@ public abstract class DashboardDataController {
     @Conditional(MadeByConfiguration.class)
     public static class ForWebFlux extends DashboardDataController {
 
-        public ForWebFlux(BiFunction<String, Map<String, String>, Reply> sections, @Nullable PageActions actions) {
-            super(sections, actions);
+        public ForWebFlux(
+                BiFunction<String, Map<String, String>, Reply> sections,
+                @Nullable PageActions actions,
+                PageDetails details) {
+            super(sections, actions, details);
         }
 
         @GetMapping(DATA)
         public CompletionStage<ResponseEntity<byte[]>> read(
-                @PathVariable("section") String section, @RequestParam Map<String, String> query) {
-            return super.executor.submitCompletable(() -> super.reply(section, query));
+                @PathVariable("section") String section,
+                @RequestParam Map<String, String> query,
+                @Nullable Principal user) {
+            return super.executor.submitCompletable(() -> super.reply(section, query, user));
         }
     }
 
@@ -94,7 +110,7 @@ public abstract class DashboardDataController {
         Map<String, @Nullable Object> route = new HashMap<>();
         route.put("direct", actions != null && actions.isDirect());
         route.put("endpoint", actions == null ? null : actions.endpointUrl());
-        return json(HttpStatus.OK.value(), route);
+        return json(HttpStatus.OK.value(), JSON.write(route));
     }
 
     @PostMapping(path = "/actions/{action:" + ACTIONS + "}", headers = PageRequest.SCRIPT_HEADER)
@@ -108,16 +124,17 @@ public abstract class DashboardDataController {
                 .perform(action, fields, permitted == null ? null : () -> permitted.perform(action, fields));
     }
 
-    private ResponseEntity<byte[]> reply(String section, Map<String, String> query) {
-        Reply reply = sections.apply(section, query);
-        return json(reply.status(), reply.body());
+    private ResponseEntity<byte[]> reply(String section, Map<String, String> query, @Nullable Principal user) {
+        Reply reply = Objects.requireNonNullElseGet(
+                details.refusal(section, query, user), () -> sections.apply(section, query));
+        return json(reply.status(), details.write(reply.body(), user));
     }
 
-    private static ResponseEntity<byte[]> json(int status, Object body) {
+    private static ResponseEntity<byte[]> json(int status, byte[] body) {
         return ResponseEntity.status(status)
                 .cacheControl(CacheControl.noStore())
                 .header("X-Content-Type-Options", "nosniff")
                 .contentType(MediaType.APPLICATION_JSON)
-                .body(JSON.write(body));
+                .body(body);
     }
 }

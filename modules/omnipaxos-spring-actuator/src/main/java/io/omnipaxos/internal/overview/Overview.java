@@ -51,7 +51,7 @@ public final class Overview {
             RunOnceRecords runOnce,
             Supplier<List<ComponentProblem>> components,
             Supplier<List<TaskStatus>> tasks,
-            Supplier<Optional<String>> storageProblem,
+
             boolean writable,
             Clock clock) {}
 
@@ -188,9 +188,7 @@ public final class Overview {
         ProblemList problems = new ProblemList(MAX_PROBLEMS);
         NodeProblems.ofCluster(status, sources.embedded(), members, session.problem(), self)
                 .forEach(problems::add);
-        sources.storageProblem()
-                .get()
-                .ifPresent(text -> problems.add(NodeProblems.cluster(Problem.Severity.WARNING, text, self)));
+
         sources.components().get().forEach(component -> problems.add(NodeProblems.ofComponent(component, self)));
         checked.forEach(job -> job.problems().forEach(problems::add));
         runOnce.problems().forEach(problems::add);

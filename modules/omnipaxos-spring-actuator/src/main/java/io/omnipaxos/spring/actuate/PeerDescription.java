@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param roundTrip of the last answered request, in ISO 8601; null if none
  * @param leader the ballot that it last said to follow
  * @param version its version of this library, null if it announces none
+ * @param streaming whether messages travel on reversed streams
  */
 @Description
 public record PeerDescription(
@@ -25,7 +26,8 @@ public record PeerDescription(
         @Nullable BallotDescription leader,
         @Nullable String error,
         @Nullable String version,
-        @Nullable Integer supportedFeatureLevel) {
+        @Nullable Integer supportedFeatureLevel,
+        boolean streaming) {
 
     /** Takes the components of release 0.2.0. */
     public PeerDescription(
@@ -37,7 +39,7 @@ public record PeerDescription(
             @Nullable Boolean happy,
             @Nullable BallotDescription leader,
             @Nullable String error) {
-        this(pid, url, reachable, lastContact, roundTrip, happy, leader, error, null, null);
+        this(pid, url, reachable, lastContact, roundTrip, happy, leader, error, null, null, false);
     }
 
     static PeerDescription of(PeerStatus peer, @Nullable URI url, FeatureStatus.@Nullable Release release) {
@@ -51,6 +53,7 @@ public record PeerDescription(
                 BallotDescription.of(peer.leader()),
                 peer.error(),
                 release == null ? null : release.version(),
-                release == null ? null : release.supportedLevel());
+                release == null ? null : release.supportedLevel(),
+                peer.streaming());
     }
 }

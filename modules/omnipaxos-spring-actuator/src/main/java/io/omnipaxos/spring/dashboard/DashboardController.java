@@ -3,9 +3,9 @@ package io.omnipaxos.spring.dashboard;
 import io.omnipaxos.internal.actions.ActionRoute;
 import io.omnipaxos.internal.actions.PageRequest;
 import io.omnipaxos.internal.overview.BriefSupplier;
+import io.omnipaxos.internal.overview.PageDetails;
 import io.omnipaxos.spring.actuate.MadeByConfiguration;
 import io.omnipaxos.spring.actuate.NodeDescription;
-import io.omnipaxos.spring.json.Json;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
@@ -52,8 +52,6 @@ public class DashboardController {
 
     private static final String FILES = "META-INF/omnipaxos/dashboard/";
     private static final Duration PERIOD = Duration.ofMillis(500);
-    /** Not that of the application: the page relies on the names. */
-    private static final Json JSON = Json.plain();
 
     private static final Map<String, MediaType> TYPES = Map.of(
             "css", new MediaType("text", "css"),
@@ -69,6 +67,7 @@ public class DashboardController {
     private final Duration lease;
     private final String servletPath;
     private final @Nullable DashboardActions actions;
+    private final PageDetails details;
 
     /**
      * Serves nothing yet.
@@ -84,12 +83,14 @@ public class DashboardController {
             Supplier<List<String>> work,
             Duration lease,
             String servletPath,
-            @Nullable DashboardActions actions) {
+            @Nullable DashboardActions actions,
+            PageDetails details) {
         this.node = node;
         this.work = work;
         this.lease = lease;
         this.servletPath = servletPath;
         this.actions = actions;
+        this.details = details;
     }
 
     /** The addresses in the page are relative to the path with a slash. */
@@ -122,20 +123,21 @@ public class DashboardController {
     }
 
     @GetMapping("/state")
-    public ResponseEntity<byte[]> state() {
-        return event(node.get());
+    public ResponseEntity<byte[]> state(@Nullable Principal user) {
+        return event(node.get(), user);
     }
 
     /** What the page polls: the state without jobs and names, whose scan would stall the event loop of WebFlux. */
     @GetMapping(path = "/state", params = "brief")
-    ResponseEntity<byte[]> briefState() {
+    ResponseEntity<byte[]> briefState(@Nullable Principal user) {
         return event(
                 node instanceof BriefSupplier<NodeDescription> source
                         ? source.brief().get()
-                        : node.get());
+                        : node.get(),
+                user);
     }
 
-    private ResponseEntity<byte[]> event(@Nullable NodeDescription description) {
+    private ResponseEntity<byte[]> event(@Nullable NodeDescription description, @Nullable Principal user) {
         DashboardState state = new DashboardState(
                 Instant.now().toString(),
                 lease.toMillis(),
@@ -144,7 +146,7 @@ public class DashboardController {
                 work.get(),
                 description);
         String event = "retry: " + PERIOD.toMillis() + "\ndata: "
-                + new String(JSON.write(state), StandardCharsets.UTF_8) + "\n\n";
+                + new String(details.write(state, user), StandardCharsets.UTF_8) + "\n\n";
         return ResponseEntity.ok()
                 .cacheControl(CacheControl.noStore())
                 .contentType(MediaType.TEXT_EVENT_STREAM)

@@ -57,6 +57,14 @@ final class PeerMeters {
                         .description("1 if the last attempt to reach the peer succeeded, else 0")
                         .tag("peer", String.valueOf(pid))
                         .register(registry),
+                Gauge.builder(
+                                "omnipaxos.peer.streaming",
+                                this,
+                                self -> self.value(pid, peer -> peer.streaming() ? 1 : 0))
+                        .description(
+                                "1 if messages to the peer travel on streams, which need no request thread, else 0")
+                        .tag("peer", String.valueOf(pid))
+                        .register(registry),
                 TimeGauge.builder(
                                 "omnipaxos.peer.roundtrip",
                                 this,

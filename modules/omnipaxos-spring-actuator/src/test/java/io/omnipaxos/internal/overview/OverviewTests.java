@@ -11,6 +11,7 @@ import static org.mockito.Mockito.withSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.LockStatus;
 import io.omnipaxos.coordination.SessionStatus;
+import io.omnipaxos.internal.dashboard.DashboardDataController;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.report.JobCondition;
@@ -131,7 +132,6 @@ class OverviewTests {
                 once,
                 () -> components,
                 List::of,
-                Optional::empty,
                 false,
                 Clock.fixed(NOW, ZoneOffset.UTC)));
     }
@@ -335,6 +335,37 @@ class OverviewTests {
         assertThat(texts(read("locks", "sort", "age", "limit", "2").get("locks"), "key"))
                 .startsWith("order-2998");
         assertThat(largestBatch).isLessThanOrEqualTo(500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "overview,",
+        "jobs,",
+        "job, bill",
+        "job, export",
+        "job, export/private",
+        "keys, export",
+        "locks,",
+        "run-once,"
+    })
+    void theLiveViewShowsKeysAndMessagesOnlyToAuthenticatedUsers(String section, String job) {
+        List<RunRecord> runs = List.of(run(1, 7, 2, Outcome.FAILED, 1));
+        put("bill", true, Reason.FAILED, Duration.ZERO, runs, List.of());
+        job("export", null);
+        put("export/private", true, Reason.FAILED, Duration.ZERO, runs, List.of(missed(3, 1)));
+        lock("private", 61, 1);
+        unfinished.add(new RunOnceRecord("seed", RunOnceRecord.State.FAILED, 1, 1, 1, "a", NOW, null, NOW, "private"));
+        var view = new DashboardDataController.ForServlet(overview::read, null, new PageDetails(false));
+        Map<String, String> query = job == null ? Map.of() : Map.of("job", job);
+        String details = "private|eeee|mmmm";
+
+        assertThat(view.read(section, query, () -> "alice").getBody())
+                .asString()
+                .containsPattern(details);
+        assertThat(view.read(section, query, null).getBody())
+                .asString()
+                .doesNotContainPattern(details)
+                .containsPattern("FAILED|show-details");
     }
 
     @Test

@@ -35,10 +35,10 @@ class OmniPaxosEndpointTests {
              "log":{"acceptedIndex":43,"decidedIndex":42,"compactedIndex":7},
              "peers":[
                {"pid":2,"url":"http://node-2:8080","reachable":true,"lastContact":"PT0.02S","roundTrip":"PT0.001S",
-                "version":null,"supportedFeatureLevel":null,
+                "version":null,"supportedFeatureLevel":null,"streaming":true,
                 "happy":true,"leader":{"configurationId":1,"n":3,"priority":0,"pid":1},"error":null},
                {"pid":3,"url":null,"reachable":false,"lastContact":null,"roundTrip":null,
-                "version":null,"supportedFeatureLevel":null,
+                "version":null,"supportedFeatureLevel":null,"streaming":false,
                 "happy":null,"leader":null,"error":"connection refused"}],
              "changes":[
                {"at":"2026-01-01T00:00:00Z","leader":null,"ballot":null,"reason":"the lease ended"},
@@ -78,10 +78,10 @@ class OmniPaxosEndpointTests {
                  "log":{"acceptedIndex":0,"decidedIndex":0,"compactedIndex":0},
                  "peers":[
                    {"pid":2,"url":"http://node-2:8080","reachable":false,"lastContact":null,"roundTrip":null,
-                    "version":null,"supportedFeatureLevel":null,
+                    "version":null,"supportedFeatureLevel":null,"streaming":false,
                     "happy":null,"leader":null,"error":"connection refused"},
                    {"pid":3,"url":null,"reachable":false,"lastContact":null,"roundTrip":null,
-                    "version":null,"supportedFeatureLevel":null,
+                    "version":null,"supportedFeatureLevel":null,"streaming":false,
                     "happy":null,"leader":null,"error":"connection refused"}],
                  "changes":[],
                  "events":[]}

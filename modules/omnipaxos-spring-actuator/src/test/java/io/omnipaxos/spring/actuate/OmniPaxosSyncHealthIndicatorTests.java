@@ -70,7 +70,8 @@ class OmniPaxosSyncHealthIndicatorTests {
                         .filter(peer -> peer != pid)
                         .map(peer -> {
                             boolean up = reachable.contains(peer.toString());
-                            return new NodeStatus.PeerStatus(peer, up, null, null, null, null, up ? null : error);
+                            return new NodeStatus.PeerStatus(
+                                    peer, up, null, null, null, null, up ? null : error, false);
                         })
                         .toList());
         return status;

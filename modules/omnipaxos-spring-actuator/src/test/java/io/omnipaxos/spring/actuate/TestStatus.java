@@ -55,8 +55,8 @@ public final class TestStatus {
                 new SnapshotStatus(7, 512, 3, 1, null),
                 new MessageCounts(100, 90, 4),
                 List.of(
-                        new PeerStatus(2, true, Duration.ofMillis(20), Duration.ofMillis(1), true, BALLOT, null),
-                        new PeerStatus(3, false, null, null, null, null, "connection refused")),
+                        new PeerStatus(2, true, Duration.ofMillis(20), Duration.ofMillis(1), true, BALLOT, null, true),
+                        new PeerStatus(3, false, null, null, null, null, "connection refused", false)),
                 2,
                 List.of(
                         new LeaderChange(Instant.parse("2026-01-01T00:00:00Z"), null, "the lease ended"),
@@ -127,8 +127,8 @@ public final class TestStatus {
                 SnapshotStatus.NONE,
                 MessageCounts.NONE,
                 List.of(
-                        new PeerStatus(2, false, null, null, null, null, "connection refused"),
-                        new PeerStatus(3, false, null, null, null, null, "connection refused")),
+                        new PeerStatus(2, false, null, null, null, null, "connection refused", false),
+                        new PeerStatus(3, false, null, null, null, null, "connection refused", false)),
                 0,
                 List.of(),
                 List.of());

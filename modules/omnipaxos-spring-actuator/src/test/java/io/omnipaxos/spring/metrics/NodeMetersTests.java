@@ -32,13 +32,15 @@ class NodeMetersTests {
     @Test
     void showWhatThePeersAreLike() {
         status = withPeers(
-                new PeerStatus(2, true, Duration.ZERO, Duration.ofMillis(20), true, null, null),
-                new PeerStatus(3, false, null, null, null, null, "connection refused"));
+                new PeerStatus(2, true, Duration.ZERO, Duration.ofMillis(20), true, null, null, true),
+                new PeerStatus(3, false, null, null, null, null, "connection refused", false));
 
         meters.start();
 
         assertThat(peer("reachable", 2)).isEqualTo(1);
         assertThat(peer("reachable", 3)).isZero();
+        assertThat(peer("streaming", 2)).isEqualTo(1);
+        assertThat(peer("streaming", 3)).isZero();
         assertThat(peer("roundtrip", 2)).isEqualTo(0.02);
         assertThat(peer("roundtrip", 3)).isNaN();
     }
@@ -147,7 +149,7 @@ class NodeMetersTests {
     }
 
     private static PeerStatus away(long pid) {
-        return new PeerStatus(pid, false, null, null, null, null, "connection refused");
+        return new PeerStatus(pid, false, null, null, null, null, "connection refused", false);
     }
 
     private static NodeStatus withPeers(PeerStatus... peers) {

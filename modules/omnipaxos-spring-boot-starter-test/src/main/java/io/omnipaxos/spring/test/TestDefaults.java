@@ -40,7 +40,7 @@ record TestDefaults(boolean leadership) implements ContextCustomizer {
             defaults.put("omnipaxos.pid", "1");
         }
         if (isLeftOpen(context.getEnvironment(), SECRET)) {
-            defaults.put(SECRET, "of tests");
+            defaults.put(SECRET, "a secret that only tests use, of any node");
         }
         if (isLeftOpen(context.getEnvironment(), PREVIOUS_SECRET)) {
             defaults.put(PREVIOUS_SECRET, "");

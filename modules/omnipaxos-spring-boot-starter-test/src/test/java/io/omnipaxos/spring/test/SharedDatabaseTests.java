@@ -102,7 +102,7 @@ class SharedDatabaseTests {
         inMemory.withPropertyValues(
                         "omnipaxos.pid=1",
                         "omnipaxos.peers.2=http://127.0.0.1:1",
-                        "omnipaxos.transport.shared-secret=of both nodes")
+                        "omnipaxos.transport.shared-secret=a secret that only this test knows")
                 .withBean(TransportFactory.class, () -> () -> mock(Transport.class))
                 .run(context -> assertThat(context.getBean(Fencing.class))
                         .extracting("settings.clusterId")

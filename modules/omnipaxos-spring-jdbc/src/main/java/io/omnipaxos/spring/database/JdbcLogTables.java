@@ -21,6 +21,7 @@ import org.springframework.jdbc.core.RowMapper;
 final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
 
     private static final int FORMAT = 1;
+    private static final String DEFAULT_CLUSTER = "omnipaxos";
     private static final int MAX_NAME_LENGTH = 255;
     private static final String DUPLICATE_KEY = "23505";
     private static final String POSTGRES_NO_KEY = "42P10";
@@ -112,6 +113,7 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
                         new ClusterRow(row.getLong(3), new SnapshotKey(row.getLong(4), row.getLong(5)))),
                 cluster);
         if (stored == null) {
+            refuseRenaming();
             return null;
         }
         checkFormat(stored.format());
@@ -123,6 +125,21 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
                             + ". Only if it is another application, give it its own omnipaxos.cluster-id.");
         }
         return stored.row();
+    }
+
+    private void refuseRenaming() {
+        String running = "SELECT 1 FROM omnipaxos_cluster c, omnipaxos_session s"
+                + " WHERE c.cluster_id = ? AND s.cluster_id = c.cluster_id AND c.application_name = ?";
+        if (!cluster.equals(DEFAULT_CLUSTER)
+                && !query(running, (row, number) -> true, DEFAULT_CLUSTER, application)
+                        .isEmpty()) {
+            throw Schema.fault(
+                    "Application '" + application
+                            + "' has replicas with the default cluster id in this database. A new cluster '" + cluster
+                            + "' would have a second leader, and repeat its jobs and run-once work",
+                    "Set omnipaxos.cluster-id=" + DEFAULT_CLUSTER
+                            + ". Only for another environment, set its own spring.application.name or omnipaxos.database.table-prefix.");
+        }
     }
 
     private void checkFormat(int format) {

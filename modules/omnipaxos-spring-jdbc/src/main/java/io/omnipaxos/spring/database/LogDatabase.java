@@ -38,7 +38,8 @@ public final class LogDatabase {
             TableNames names,
             Map<Table, String> keys,
             boolean hasLockTable,
-            boolean fencesInSlots) {}
+            boolean fencesInSlots,
+            boolean isLocal) {}
 
     /**
      * Creates or checks the tables.
@@ -102,7 +103,9 @@ public final class LogDatabase {
                 }
                 ServerChecks.run(connection, platform, names).forEach(warning -> LOG.warn("{}", warning));
                 LOG.info("Database mode uses the tables {}*", names.qualifiedPrefix());
-                return new Tables(platform, names, keys, noLockTable == null, fencesInSlots);
+                boolean isLocal = platform == Platform.H2
+                        && !String.valueOf(connection.getMetaData().getURL()).matches("jdbc:h2:(tcp|ssl):.*");
+                return new Tables(platform, names, keys, noLockTable == null, fencesInSlots, isLocal);
             } finally {
                 Pools.restoreAutoCommit(connection, autoCommit);
             }
@@ -124,6 +127,11 @@ public final class LogDatabase {
      */
     public static void checkSharedPool(DataSource dataSource) {
         Pools.requireSpareConnection(dataSource);
+    }
+
+    /** Returns whether the database belongs to this process, so that no other replica shares it. */
+    public boolean isLocal() {
+        return tables.obtain().isLocal();
     }
 
     /**

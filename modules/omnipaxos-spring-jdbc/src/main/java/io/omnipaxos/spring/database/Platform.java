@@ -15,12 +15,12 @@ enum Platform {
     MYSQL;
 
     /**
-     * Applies to the statement's own transaction only, so it also works behind PgBouncer. The commit is flushed, and the warning
-     * about a cancelled wait for the standby reaches the client.
+     * Applies to the statement's own transaction only, so it also works behind PgBouncer. The commit is flushed, also by a synchronous
+     * standby, and the warning about a cancelled wait for that reaches the client.
      */
     private static final String DURABLE_COMMIT = """
              RETURNING set_config('client_min_messages', 'warning', true), set_config('synchronous_commit', \
-            COALESCE(NULLIF(current_setting('synchronous_commit'), 'off'), 'local'), true)""";
+            regexp_replace(current_setting('synchronous_commit'), '^(off|local)$', 'on'), true)""";
 
     /** Other databases are refused, because safety depends on how a query is isolated from concurrent writes. */
     static Platform of(String product) {

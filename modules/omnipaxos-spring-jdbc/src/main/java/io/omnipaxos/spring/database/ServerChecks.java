@@ -16,7 +16,7 @@ final class ServerChecks {
             Pattern.CASE_INSENSITIVE);
 
     private static final String CRASH =
-            ", so a crash of the database can lose acknowledged writes and cause a split brain. ";
+            ", so a crash of the database can lose acknowledged writes and cause a split brain";
 
     private final Connection connection;
     private final TableNames names;
@@ -27,7 +27,7 @@ final class ServerChecks {
         this.names = names;
     }
 
-    /** Returns a warning for each finding, with its fix. */
+    /** Refuses tables that are not durable, and returns a warning with its fix for each choice that the server makes for all data. */
     static List<String> run(Connection connection, Platform platform, TableNames names) throws SQLException {
         ServerChecks checks = new ServerChecks(connection, names);
         if (platform == Platform.POSTGRESQL) {
@@ -36,9 +36,6 @@ final class ServerChecks {
         } else if (platform == Platform.MYSQL) {
             checks.checkProduct("SELECT CONCAT(version(), ' ', @@version_comment)");
             checks.checkMySql();
-        } else if (!String.valueOf(connection.getMetaData().getURL()).matches("jdbc:h2:(tcp|ssl):.*")) {
-            checks.warnings.add(
-                    "Database mode uses a local H2 database. Replicas that do not share their database ALL lead (split brain); set spring.datasource.url before you run more than one");
         }
         return checks.warnings;
     }
@@ -56,15 +53,14 @@ final class ServerChecks {
     private void checkPostgres() {
         warnIfAny(
                 "SELECT 1 WHERE current_setting('fsync') = 'off'",
-                "PostgreSQL runs with fsync=off" + CRASH + "Set fsync=on");
-        warnIfAny(
-                "SELECT 1 WHERE current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') IN ('off', 'local')",
-                "Commits of database mode do not wait for the synchronous standby, so a failover can lose acknowledged writes and cause a split brain. Set synchronous_commit=on for this database user");
+                "PostgreSQL runs with fsync=off" + CRASH + ". Set fsync=on");
+
         for (Table table : Table.values()) {
-            warnIfAny(
+            refuseIfAny(
                     "SELECT 1 FROM pg_class WHERE oid = to_regclass(?) AND relpersistence <> 'p'",
-                    "The table " + names.of(table) + " is unlogged" + CRASH + "Run ALTER TABLE " + names.of(table)
-                            + " SET LOGGED",
+                    table,
+                    "is unlogged",
+                    "SET LOGGED",
                     names.of(table));
         }
     }
@@ -72,25 +68,34 @@ final class ServerChecks {
     private void checkMySql() throws SQLException {
         warnIfAny(
                 "SELECT 1 FROM DUAL WHERE @@innodb_flush_log_at_trx_commit IN (0, 2)",
-                "The server does not flush its log at each commit" + CRASH + "Set innodb_flush_log_at_trx_commit=1");
+                "The server does not flush its log at each commit" + CRASH + ". Set innodb_flush_log_at_trx_commit=1");
         warnIfAny(
                 "SELECT 1 FROM DUAL WHERE @@log_bin AND @@sync_binlog <> 1",
-                "The server does not flush its binary log at each commit" + CRASH + "Set sync_binlog=1");
+                "The server does not flush its binary log at each commit" + CRASH + ". Set sync_binlog=1");
         warnIfAny(
                 "SHOW VARIABLES WHERE Variable_name = 'wsrep_on' AND Value = 'ON'",
                 "Database mode is not tested on Galera clusters. Connect all replicas to the same node");
         for (Table table : Table.values()) {
-            warnIfAny(
+            refuseIfAny(
                     "SELECT 1 FROM information_schema.tables WHERE table_schema = ? AND table_name = ? AND engine <> 'InnoDB'",
-                    "The table " + names.of(table) + " does not use InnoDB" + CRASH + "Run ALTER TABLE "
-                            + names.of(table) + " ENGINE=InnoDB",
+                    table,
+                    "does not use InnoDB",
+                    "ENGINE=InnoDB",
                     names.schema(),
                     names.stored(connection.getMetaData(), table));
         }
     }
 
-    private void warnIfAny(String query, String warning, @Nullable Object... values) {
+    private void refuseIfAny(String query, Table table, String finding, String change, @Nullable Object... values) {
         if (!Queries.tryFirstColumn(connection, query, values).isEmpty()) {
+            throw Schema.fault(
+                    "The table " + names.of(table) + " " + finding + CRASH,
+                    "Run ALTER TABLE " + names.of(table) + " " + change + ".");
+        }
+    }
+
+    private void warnIfAny(String query, String warning) {
+        if (!Queries.tryFirstColumn(connection, query).isEmpty()) {
             warnings.add(warning);
         }
     }

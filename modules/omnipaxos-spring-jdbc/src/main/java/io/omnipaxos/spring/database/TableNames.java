@@ -68,11 +68,7 @@ record TableNames(@Nullable String schema, String prefix, String qualifiedPrefix
         if (Pools.isUnmodified(dataSource)) {
             return initial;
         }
-        LOG.warn(
-                "{}. Database mode uses the latter. Replicas that choose differently cause a split brain. {}",
-                cause,
-                action);
-        return pooled;
+        throw Schema.fault(cause + ", so replicas could choose differently, and each have a leader", action);
     }
 
     private static @Nullable TableNames asSeenByNewConnection(

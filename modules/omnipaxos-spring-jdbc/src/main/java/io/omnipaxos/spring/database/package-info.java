@@ -3,7 +3,7 @@
  * package assumes little of servers, drivers and pools:
  *
  * <ul>
- *   <li>On PostgreSQL, each write overrides {@code synchronous_commit=off}. It fails if it times out or the server warns
+ *   <li>On PostgreSQL, each write raises a lower {@code synchronous_commit} to {@code on}. It fails if it times out or the server warns
  *       of a cancelled wait for the standby, regardless of {@code client_min_messages}.
  *   <li>Any isolation level works. Read uncommitted is raised to read committed, and a statement that lost a race is
  *       repeated at once.

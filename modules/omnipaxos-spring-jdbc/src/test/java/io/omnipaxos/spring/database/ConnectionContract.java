@@ -256,16 +256,16 @@ abstract class ConnectionContract {
                 LONG_LEASE);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void startupKeepsTheSchemaThatAProxySetsOnEachConnection(boolean clusterExists) {
+    @Test
+    void startupKeepsTheSchemaThatAProxySetsOnEachConnectionOnlyIfItHasTheCluster() {
         String schema = createTenantWithTheSameTables();
         closeLater(database(unpooled(server().port())).open("other", "other", true, LONG_LEASE))
                 .insertCluster(CLUSTER);
-        if (clusterExists) {
-            tablesIn(schema).insertCluster(CLUSTER);
-        }
         DataSource proxy = preparing(hikari(server().port(), 2), connection -> useSchema(connection, schema));
+        assertThatExceptionOfType(OmniPaxosStartupException.class)
+                .isThrownBy(() -> database(proxy))
+                .withMessageContaining("could choose differently");
+        tablesIn(schema).insertCluster(CLUSTER);
 
         open(database(proxy), LONG_LEASE).insertRow(new LogRow(1, 1, new byte[1]));
 

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -120,11 +121,20 @@ class MariaDbConnectionTests extends ConnectionContract {
     void warnsAboutSettingsThatLoseCommits(CapturedOutput output) {
         database(unpooled(SERVER.port()));
         assertThat(output).doesNotContain("split brain", "not tested");
-        SERVER.execute("ALTER TABLE " + prefix + "log ENGINE=MyISAM", "SET GLOBAL innodb_flush_log_at_trx_commit = 2");
+        SERVER.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 2");
         closeLater((AutoCloseable) () -> SERVER.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 1"));
 
         database(unpooled(SERVER.port()));
 
-        assertThat(output).contains(prefix + "log ENGINE=InnoDB", "Set innodb_flush_log_at_trx_commit=1");
+        assertThat(output).contains("Set innodb_flush_log_at_trx_commit=1");
+    }
+
+    @Test
+    void refusesATableThatIsNotTransactional() {
+        database(unpooled(SERVER.port()));
+        SERVER.execute("ALTER TABLE " + prefix + "log ENGINE=MyISAM");
+
+        assertThatThrownBy(() -> database(unpooled(SERVER.port())))
+                .hasMessageContaining(prefix + "log does not use InnoDB");
     }
 }

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -84,9 +85,10 @@ class PostgresConnectionTests extends ConnectionContract {
         SERVER.execute("CHECKPOINT");
     }
 
-    @Test
-    void commitThatTheStandbyDoesNotConfirmFailsAlthoughItIsVisible() {
-        LogTables tables = connect(unpooled(SERVER.port()), LEASE);
+    @ParameterizedTest
+    @ValueSource(strings = {"on", "local", "off"})
+    void commitThatTheStandbyDoesNotConfirmFailsAlthoughItIsVisible(String setting) {
+        LogTables tables = connect(poolWith("SET synchronous_commit = " + setting), LEASE);
         loseSynchronousStandby();
 
         assertThatExceptionOfType(DatabaseException.class)
@@ -162,7 +164,7 @@ class PostgresConnectionTests extends ConnectionContract {
         tables.insertSession(new SessionRow(1, 2, 3));
         tables.renewSession(1, 4);
 
-        assertThat(SERVER.query("SELECT level FROM " + prefix + "levels")).containsExactly("local", "local");
+        assertThat(SERVER.query("SELECT level FROM " + prefix + "levels")).containsExactly("on", "on");
     }
 
     @Test
@@ -294,14 +296,21 @@ class PostgresConnectionTests extends ConnectionContract {
     void warnsAboutSettingsThatLoseCommits(CapturedOutput output) {
         database(unpooled(SERVER.port()));
         assertThat(output).doesNotContain("split brain", "not tested");
-        SERVER.execute("ALTER TABLE " + prefix + "log SET UNLOGGED");
+
         SERVER.set("fsync", "off");
         closeLater((AutoCloseable) () -> SERVER.set("fsync", "on"));
-        loseSynchronousStandby();
 
-        database(poolWith("SET synchronous_commit = local"));
+        database(unpooled(SERVER.port()));
 
-        assertThat(output).contains(prefix + "log SET LOGGED", "Set fsync=on", "Set synchronous_commit=on");
+        assertThat(output).contains("Set fsync=on");
+    }
+
+    @Test
+    void refusesAnUnloggedTable() {
+        database(unpooled(SERVER.port()));
+        SERVER.execute("ALTER TABLE " + prefix + "log SET UNLOGGED");
+
+        assertThatThrownBy(() -> database(unpooled(SERVER.port()))).hasMessageContaining(prefix + "log is unlogged");
     }
 
     @Test

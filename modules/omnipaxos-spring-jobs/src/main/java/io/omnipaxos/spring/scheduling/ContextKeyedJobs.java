@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.jobs.keys.KeyLimit;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
@@ -202,7 +203,7 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
                             name,
                             options,
                             timeout,
-                            shared.maxKeys(),
+                            new KeyLimit(name, shared.maxKeys(), shared.heap()),
                             shared.removalDelay(),
                             context.getBean(Timers.class).areRecorded(),
                             () -> JobKey.listed(keys.get()),

@@ -3,6 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.heap.HeapBudget;
+import io.omnipaxos.internal.jobs.keys.KeyLimit;
 import io.omnipaxos.internal.jobs.keys.KeyListing;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
@@ -37,7 +39,7 @@ class KeyListingTests {
                                 .refreshInterval(Duration.ofSeconds(5))
                                 .values(),
                         Duration.ZERO,
-                        10,
+                        new KeyLimit("export", 10, new HeapBudget()),
                         Duration.ofMinutes(1),
                         true,
                         () -> JobKey.listed(supplier.get()),

@@ -5,7 +5,9 @@ import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.jobs.engine.Schedule;
+import io.omnipaxos.internal.jobs.keys.KeyLimit;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
@@ -203,7 +205,7 @@ final class KeyedCluster {
                             JOB,
                             options.values(),
                             Objects.requireNonNullElse(options.values().timeout(), Duration.ZERO),
-                            maxKeys,
+                            new KeyLimit("", maxKeys, new HeapBudget(Long.MAX_VALUE)),
                             Duration.ofMinutes(1),
                             true,
                             () -> {

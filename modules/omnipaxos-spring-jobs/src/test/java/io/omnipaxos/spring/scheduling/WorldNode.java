@@ -1,8 +1,10 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.TimerSpec;
+import io.omnipaxos.internal.jobs.keys.KeyLimit;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.internal.jobs.runtime.AppendWindow;
@@ -235,7 +237,7 @@ final class WorldNode implements JobThread, ServiceLog {
                         JobWorld.KEYED,
                         options.values(),
                         Objects.requireNonNullElse(options.values().timeout(), Duration.ZERO),
-                        1000,
+                        new KeyLimit("", 1000, new HeapBudget(Long.MAX_VALUE)),
                         Duration.ofHours(1),
                         true,
                         () -> JobKey.listed(keys.get()),

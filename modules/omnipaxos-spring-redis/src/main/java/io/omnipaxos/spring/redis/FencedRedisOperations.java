@@ -7,7 +7,6 @@ import io.omnipaxos.spring.redis.fencing.EvictionCheck;
 import io.omnipaxos.spring.redis.fencing.TimeLimit;
 import io.omnipaxos.spring.redis.fencing.TokenGuard;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
@@ -39,7 +38,7 @@ public final class FencedRedisOperations {
     private final LongSupplier tokens;
     private final TimeLimit limit;
     private final EvictionCheck eviction;
-    private final AtomicBoolean checked = new AtomicBoolean();
+    private volatile boolean checked;
 
     /**
      * Creates the operations without connecting to Redis.
@@ -92,16 +91,16 @@ public final class FencedRedisOperations {
             throw new IllegalArgumentException("a resource is named without braces, as in settlements, not '" + resource
                     + "'; the braces belong in its keys");
         }
-        return new FencedResource(resource, tokens, guard, this::written);
+        return new FencedResource(resource, tokens, guard, this::checkServer);
     }
 
-    /** Redis has answered, so it is asked for its settings now; a write to one that is away does not wait twice. */
-    private void written() {
-        if (checked.compareAndSet(false, true)) {
+    private void checkServer() {
+        if (!checked) {
             limit.run(() -> {
                 eviction.run();
                 return null;
             });
+            checked = true;
         }
     }
 }

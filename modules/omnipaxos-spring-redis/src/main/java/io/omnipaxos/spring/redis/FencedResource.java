@@ -53,14 +53,14 @@ public final class FencedResource {
     private final String resource;
     private final LongSupplier token;
     private final TokenGuard guard;
-    private final Runnable written;
+    private final Runnable serverCheck;
 
     /** @param written runs after each write that succeeded */
-    FencedResource(String resource, LongSupplier token, TokenGuard guard, Runnable written) {
+    FencedResource(String resource, LongSupplier token, TokenGuard guard, Runnable serverCheck) {
         this.resource = resource;
         this.token = token;
         this.guard = guard;
-        this.written = written;
+        this.serverCheck = serverCheck;
     }
 
     private static RedisScript<Long> script(String text) {
@@ -177,9 +177,9 @@ public final class FencedResource {
     }
 
     private <T> @Nullable T run(RedisScript<T> script, List<String> keys, Object... arguments) {
-        T answer = guard.execute(resource, token.getAsLong(), script, keys, arguments);
-        written.run();
-        return answer;
+        long own = token.getAsLong();
+        serverCheck.run();
+        return guard.execute(resource, own, script, keys, arguments);
     }
 
     private static String millis(Duration expiry) {

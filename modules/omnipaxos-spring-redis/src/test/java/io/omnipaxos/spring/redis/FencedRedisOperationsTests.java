@@ -3,6 +3,8 @@ package io.omnipaxos.spring.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
@@ -37,7 +39,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
@@ -435,14 +436,14 @@ class FencedRedisOperationsTests {
     }
 
     @Test
-    void anEvictingServerIsWarnedOfOnce(CapturedOutput output) {
+    void anEvictingServerIsRefusedBeforeTheWrite() {
         redis.execute((RedisConnection connection) -> {
             connection.serverCommands().setConfig("maxmemory-policy", "allkeys-lru");
             return null;
         });
         try {
-            leading(1, FencedResource::claim);
-            leading(1, FencedResource::claim);
+            assertThatThrownBy(() -> leading(2, FencedResource::claim))
+                    .hasMessageContaining("maxmemory-policy of Redis is allkeys-lru");
         } finally {
             redis.execute((RedisConnection connection) -> {
                 connection.serverCommands().setConfig("maxmemory-policy", "noeviction");
@@ -450,7 +451,7 @@ class FencedRedisOperationsTests {
             });
         }
 
-        assertThat(output.toString()).containsOnlyOnce("maxmemory-policy of Redis is allkeys-lru");
+        assertThatNoException().isThrownBy(() -> leading(1, FencedResource::claim));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.timers;
 
+import io.omnipaxos.internal.heap.HeapBudget;
 import java.time.Duration;
 
 /**
@@ -7,4 +8,4 @@ import java.time.Duration;
  *
  * @param timeout of a run whose job states none; zero for none
  */
-public record KeyedJobSettings(int maxKeys, Duration removalDelay, Duration timeout) {}
+public record KeyedJobSettings(int maxKeys, Duration removalDelay, Duration timeout, HeapBudget heap) {}

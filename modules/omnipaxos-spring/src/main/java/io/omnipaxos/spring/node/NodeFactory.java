@@ -157,13 +157,15 @@ public final class NodeFactory {
     }
 
     private void sayWhatHolds(ClusterConfiguration stored) {
-        if (member.get() != null && stored.peersOf(settings.pid()).isEmpty()) {
-            LOG.warn(
-                    "Node {} ignores omnipaxos.join and leads alone, because its storage belongs to a cluster with no other member."
-                            + " If the cluster to join is running, there are two leaders: stop this node. Only if it has no data to keep,"
-                            + " move its storage aside, and start it again",
-                    settings.pid());
-            return;
+        if (member.get() != null
+                && stored.id() == 1
+                && stored.peersOf(settings.pid()).isEmpty()) {
+            throw new OmniPaxosStartupException(
+                    List.of(
+                            new StartupFault(
+                                    "omnipaxos.join is set, but the storage of node " + settings.pid()
+                                            + " belongs to a cluster of its own, so it would be a second leader",
+                                    "If it has no data to keep, move its storage aside. If the others are to join this node, remove omnipaxos.join.")));
         }
         if (member.get() != null) {
             LOG.info(

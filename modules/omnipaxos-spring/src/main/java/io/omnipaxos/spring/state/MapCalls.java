@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +31,17 @@ final class MapCalls {
     private final ReplicatedLog log;
     private final MapStore machine;
     private final Duration timeout;
-    private final long maxTotalBytes;
+    private final LongSupplier maxTotalBytes;
     private final MapBudget budget;
     private final BooleanSupplier hasToken;
     private final boolean requiresToken;
 
-    MapCalls(ReplicatedLog log, MapStore machine, Duration timeout, long maxTotalBytes, BooleanSupplier hasToken) {
+    MapCalls(
+            ReplicatedLog log,
+            MapStore machine,
+            Duration timeout,
+            LongSupplier maxTotalBytes,
+            BooleanSupplier hasToken) {
         this.log = log;
         this.machine = machine;
         this.timeout = timeout;
@@ -109,7 +115,8 @@ final class MapCalls {
     private MapLimitException full(MapCommand command) {
         return new MapLimitException(
                 MapLimitException.Limit.MAP_SIZE,
-                "all maps together would need more than " + maxTotalBytes + " bytes of heap with key '" + command.key()
+                "all maps together would need more than " + maxTotalBytes.getAsLong() + " bytes of heap with key '"
+                        + command.key()
                         + "' of map '" + command.map() + "'; remove entries, or raise the heap size and"
                         + " omnipaxos.map.max-total-size on every node");
     }

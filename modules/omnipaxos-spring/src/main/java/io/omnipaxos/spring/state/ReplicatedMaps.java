@@ -8,6 +8,7 @@ import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.Assert;
 import tools.jackson.databind.json.JsonMapper;
@@ -49,13 +50,15 @@ public final class ReplicatedMaps implements AutoCloseable {
                 limits,
                 watchThreads,
                 Json.of(mapper),
-                () -> !WorkContext.current().isEmpty());
+                () -> !WorkContext.current().isEmpty(),
+                limits::maxTotalBytes);
     }
 
     /**
      * Creates maps with a mapper of either Jackson version.
      *
      * @param hasToken returns whether the log attaches a fencing token to a write of the calling thread
+     * @param maxTotalBytes the limit for all maps together at the time of a write
      */
     public ReplicatedMaps(
             ReplicatedLog log,
@@ -64,9 +67,10 @@ public final class ReplicatedMaps implements AutoCloseable {
             MapLimits limits,
             ExecutorService watchThreads,
             Json mapper,
-            BooleanSupplier hasToken) {
+            BooleanSupplier hasToken,
+            LongSupplier maxTotalBytes) {
         this.machine = machine.store();
-        this.calls = new MapCalls(log, this.machine, timeout, limits.maxTotalBytes(), hasToken);
+        this.calls = new MapCalls(log, this.machine, timeout, maxTotalBytes, hasToken);
         this.mapper = mapper;
         this.limits = limits;
         this.watchThreads = watchThreads;

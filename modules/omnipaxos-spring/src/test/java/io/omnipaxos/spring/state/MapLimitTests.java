@@ -176,7 +176,7 @@ class MapLimitTests {
 
     @Test
     void countsPendingWritesUntilTheyEnd() {
-        MapBudget budget = new MapBudget(machine.store(), 6000);
+        MapBudget budget = new MapBudget(machine.store(), () -> 6000);
         MapCommand write = MapCommand.write("m", MapOperation.PUT, "k", null, new byte[4000], 1, 5000);
         CompletableFuture<Void> pending = new CompletableFuture<>();
 

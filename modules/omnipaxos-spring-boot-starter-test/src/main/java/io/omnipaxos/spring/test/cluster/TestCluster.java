@@ -323,7 +323,7 @@ public final class TestCluster implements AutoCloseable {
             property("omnipaxos.tick-interval", "20ms");
             property("omnipaxos.election-tick-timeout", 50);
             // Proves nothing to nodes in one process, and tests may lack the variable of production.
-            property("omnipaxos.transport.shared-secret", "of tests");
+            property("omnipaxos.transport.shared-secret", "a secret that only test clusters use");
             property("omnipaxos.transport.shared-secret-previous", "");
             // What production says of storage and transport is of no use here, and may need its files and variables.
             property("omnipaxos.transport.ssl-bundle", "");

@@ -49,7 +49,7 @@ final class InstantWarnings {
             } else if (before != null
                     && before.time() <= now
                     && !next.invalid().containsKey(key)
-                    && dropped.size() < job.maxKeys()) {
+                    && dropped.size() < job.limit().configured()) {
                 dropped.add(new Dropped(key, before, now));
             }
             if (logs && after != null) {

@@ -1,26 +1,36 @@
 package io.omnipaxos.internal.jobs.keys;
 
+import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.service.job.JobRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the keys that a node serves from a list that is too long. Keys with a past continue. The others follow in the order in which
  * they are due, so that due instants are worked off, which shortens the list.
- *
- * @param configured the property {@code max-keys}
  */
-public record KeyLimit(int configured, long heapBytes) {
+public final class KeyLimit {
 
     /** An idle key with a full history takes 2 kB, and about twice as much while all keys are due, listed or moved at once. */
     private static final long KEY_BYTES = 4 << 10;
 
-    /** The heap of a small application without keys. */
-    private static final long BASE_BYTES = 48 << 20;
+    private final int configured;
+    private final HeapBudget heap;
+    private final LongSupplier room;
+    private final AtomicInteger served = new AtomicInteger();
+
+    /** @param configured the property {@code max-keys} */
+    public KeyLimit(String job, int configured, HeapBudget heap) {
+        this.configured = configured;
+        this.heap = heap;
+        this.room = heap.share(HeapBudget.Kind.KEYS, job, () -> served.get() * KEY_BYTES);
+    }
 
     /**
      * @param retained keys beyond the limit whose records must stay, because their times would otherwise run again
@@ -41,12 +51,21 @@ public record KeyLimit(int configured, long heapBytes) {
         }
     }
 
+    int configured() {
+        return configured;
+    }
+
     public int keys() {
-        return (int) Math.min(configured, Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / KEY_BYTES);
+        return (int) Math.min(configured, room.getAsLong() / KEY_BYTES);
     }
 
     Selection select(List<ListedKey> listed, Function<String, JobRecord> records, long now) {
-        int limit = keys();
+        int limit;
+        // Jobs that list their keys at the same time must not count on the same room.
+        synchronized (heap) {
+            limit = keys();
+            served.set(Math.min(limit, listed.size()));
+        }
         if (listed.size() <= limit) {
             return new Selection(listed, List.of(), null);
         }
@@ -75,7 +94,7 @@ public record KeyLimit(int configured, long heapBytes) {
 
     public String describe(int listed) {
         String cause = keys() < configured
-                ? "a heap of " + (heapBytes >> 20) + " MB holds only " + keys()
+                ? "the heap, which it shares with maps, locks and other keyed jobs, holds only " + keys()
                         + ", which is less than omnipaxos.scheduling.max-keys. List fewer keys, or increase the heap with -Xmx"
                 : "omnipaxos.scheduling.max-keys is " + configured + ". List fewer keys, or raise the limit";
         return "The key supplier returned " + listed + " keys, but " + cause;

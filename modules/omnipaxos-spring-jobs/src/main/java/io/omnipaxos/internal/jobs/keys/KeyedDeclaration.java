@@ -24,7 +24,7 @@ public record KeyedDeclaration(
         String name,
         KeyedOptions options,
         Duration timeout,
-        int maxKeys,
+        KeyLimit limit,
         Duration removalDelay,
         boolean recordsTimes,
         Supplier<List<ListedKey>> keys,
@@ -56,10 +56,6 @@ public record KeyedDeclaration(
                 gracePeriod.toMillis(),
                 freshMillis(),
                 SpringTimes.PARSER);
-    }
-
-    public KeyLimit limit() {
-        return new KeyLimit(maxKeys, Runtime.getRuntime().maxMemory());
     }
 
     /** For how long no node must have wanted a key before its record is removed. */

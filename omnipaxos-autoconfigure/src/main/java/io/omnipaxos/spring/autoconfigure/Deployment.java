@@ -1,0 +1,54 @@
+package io.omnipaxos.spring.autoconfigure;
+
+import io.omnipaxos.internal.node.NodeLifespan;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.core.env.Environment;
+
+/**
+ * Tells a deployed process from one that a developer, a test or a build has started. Only the latter may rely on the defaults for a trial.
+ *
+ * @param detected whether the process runs on a cloud platform, or was started by a container runtime or a service manager
+ * @param losesRoot whether the root file system is known to end with the process
+ */
+record Deployment(boolean detected, boolean losesRoot) {
+
+    private static final List<String> TEST_RUNNERS = List.of("org.junit.", "org.testng.", "org.springframework.test.");
+
+    private static final Pattern SHELL = Pattern.compile(".*/(sh|ash|bash|dash|zsh|busybox)");
+
+    static Deployment of(Environment environment) {
+        CloudPlatform platform = CloudPlatform.getActive(environment);
+        boolean onPlatform = platform != null && platform != CloudPlatform.NONE;
+        ProcessHandle self = ProcessHandle.current();
+        boolean managed = onPlatform || isStartedByInit(self);
+        return new Deployment(
+                managed && !NodeLifespan.isTrainingRun() && !isTest(),
+                // Nomad also runs programs directly on a machine.
+                self.pid() == 1 || (onPlatform && platform != CloudPlatform.NOMAD));
+    }
+
+    /** Whether only shell scripts lie between process 1 and this one. A shell without a script is somebody's terminal. */
+    static boolean isStartedByInit(ProcessHandle process) {
+        ProcessHandle parent = process.parent().orElse(null);
+        if (parent == null) {
+            return process.pid() == 1;
+        }
+        ProcessHandle.Info info = parent.info();
+        if (!SHELL.matcher(info.command().orElse("")).matches()) {
+            return parent.pid() == 1;
+        }
+        boolean runsScript =
+                info.arguments().stream().flatMap(Stream::of).anyMatch(argument -> !argument.startsWith("-"));
+        return runsScript && isStartedByInit(parent);
+    }
+
+    /** The class path does not tell, because applications are also shipped with test libraries. */
+    private static boolean isTest() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Stream::of)
+                .anyMatch(frame -> TEST_RUNNERS.stream().anyMatch(frame.getClassName()::startsWith));
+    }
+}
