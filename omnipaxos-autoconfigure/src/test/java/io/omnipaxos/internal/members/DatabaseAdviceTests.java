@@ -144,7 +144,7 @@ class DatabaseAdviceTests extends AdviceScenarios {
         app(2).start("-" + property);
 
         assertOneCluster();
-        assertSecondEmptyCluster(app(2).start(property + "=" + valid));
+        assertSecondEmptyCluster(app(2).start(property + "=" + valid + " spring.application.name=other"));
     }
 
     @Test
@@ -153,12 +153,15 @@ class DatabaseAdviceTests extends AdviceScenarios {
         await().ignoreExceptions().untilAsserted(() -> app(1).orders().put("first", "paid"));
         // A change of leader would restart the minute that precedes the warning.
         app(2).start(inDatabase + "participate=false", context -> context.registerBean(Billing.class));
-        String advice = "stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id";
+        String advice =
+                "stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id and spring.application.name";
 
         await().atMost(Duration.ofMinutes(4))
                 .untilAsserted(
                         () -> assertThat(output.getAll()).containsPattern("the leader has only other jobs.*" + advice));
-        app(2).start("-participate cluster-id=billing", context -> context.registerBean(Billing.class));
+        app(2).start(
+                        "-participate cluster-id=billing spring.application.name=billing",
+                        context -> context.registerBean(Billing.class));
 
         await().until(app(2).bean(Billing.class)::hasRun);
         assertSecondEmptyCluster(app(2));

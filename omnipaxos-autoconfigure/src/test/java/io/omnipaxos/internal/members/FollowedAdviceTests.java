@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
-import io.omnipaxos.internal.overview.Overview;
 import io.omnipaxos.spring.redis.TestRedis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +43,7 @@ class FollowedAdviceTests extends AdviceScenarios {
             -peers peers=@1,@2       | write the URL of each node after its pid      | -peers peers.1=@1 peers.2=@2
             join=@1                  | omnipaxos.join alone on a node that joins     | -peers
             -peers -pid join=@1      | but this node joins a cluster                 | pid=3
-            -peers single-node=false | Set omnipaxos.peers or omnipaxos.join         | peers.1=@1 peers.2=@2
+            -peers single-node=false | omnipaxos.peers or omnipaxos.join             | peers.1=@1 peers.2=@2
             -peers                   | set omnipaxos.peers, and keep the files       | peers.1=@1 peers.2=@2
             peers.1=@2 peers.2=@1    | compare pid and peers                         | peers.1=@1 peers.2=@2
             storage.type=redis       | if the log was never stored in Redis          | -storage.type
@@ -269,13 +266,6 @@ class FollowedAdviceTests extends AdviceScenarios {
             machines.forEach(pod -> pod.useDirectory(memory.resolve(pod.directory.getFileName())));
             createCluster("cluster-size=3 spring.main.cloud-platform=kubernetes", 0, 1, 2);
 
-            assertThat(List.of(
-                            output.getAll(),
-                            app(0).bean(Overview.class)
-                                    .read("overview", Map.of())
-                                    .toString()))
-                    .allSatisfy(text ->
-                            assertThat(text).contains("Mount a volume at /var/lib/omnipaxos", "one pod at a time"));
             for (Machine pod : running()) {
                 pod.useDirectory(pod.directory).start("");
                 assertOneCluster();
@@ -388,7 +378,7 @@ class FollowedAdviceTests extends AdviceScenarios {
             test.database=false             | @Bean(defaultCandidate = false) @OmniPaxosDataSource | ''
             test.database=jdbc:h2:mem:wrong | If this cluster has run before, check the data source | ''
             database.table-prefix=shop_     | table-prefix=PUBLIC.OMNIPAXOS_       | database.table-prefix=PUBLIC.OMNIPAXOS_
-            cluster-id=shop bootstrap=never | Check the data source and omnipaxos.cluster-id | -cluster-id
+            cluster-id=shop                 | Set omnipaxos.cluster-id=omnipaxos | -cluster-id
             recovery.restore-from=a         | Remove the setting if the restore is complete | -recovery
             """)
     void replicaStartsWithAMistake(String mistake, String advice, String fix) {

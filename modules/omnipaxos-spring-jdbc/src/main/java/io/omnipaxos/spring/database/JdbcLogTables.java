@@ -138,7 +138,7 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
                             + "' has replicas with the default cluster id in this database. A new cluster '" + cluster
                             + "' would have a second leader, and repeat its jobs and run-once work",
                     "Set omnipaxos.cluster-id=" + DEFAULT_CLUSTER
-                            + ". Only for another environment, set its own spring.application.name or omnipaxos.database.table-prefix.");
+                            + ". Only for another application or environment, set its own spring.application.name or omnipaxos.database.table-prefix.");
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.Set;
 final class Problems {
 
     static final String SEPARATE_APPLICATIONS =
-            "stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id:"
+            "stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id and spring.application.name:"
                     + " it starts with empty maps and job records, and repeats its run-once work";
 
     /** What a node with an exhausted pool causes: runs fail, or wait and hold the threads of others. */
