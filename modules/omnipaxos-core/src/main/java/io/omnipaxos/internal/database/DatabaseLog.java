@@ -181,7 +181,7 @@ final class DatabaseLog implements Log, DatabaseReplica.Listener {
 
     /** The upper half of a restored cluster's identity. The lower one is random. */
     private static long originOf(BackupHeader header) {
-        return ClusterIdentity.hash(header.index() + "/" + header.stateChecksum()) >>> Integer.SIZE;
+        return Restores.fingerprint(header) >>> Integer.SIZE;
     }
 
     private void restore(BackupSource file) {

@@ -86,10 +86,7 @@ final class Restoration {
         return new BootstrapRules(
                 bootstrap.allowed() && bootstrap.survivor() == null,
                 (long) bootstrap.discoveryTimeouts() * settings.electionTicks(),
-                backup == null
-                        ? 0
-                        : ClusterIdentity.hash(
-                                backup.header().index() + "/" + backup.header().stateChecksum()),
+                backup == null ? 0 : Restores.fingerprint(backup.header()),
                 bootstrap.needsAllMembers());
     }
 

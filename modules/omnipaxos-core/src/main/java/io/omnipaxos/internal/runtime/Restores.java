@@ -4,6 +4,7 @@ import io.omnipaxos.backup.Backup;
 import io.omnipaxos.backup.BackupHeader;
 import io.omnipaxos.backup.BackupSource;
 import io.omnipaxos.backup.RestoreException;
+import io.omnipaxos.cluster.ClusterIdentity;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +65,11 @@ public final class Restores {
                     "To keep that data, remove the setting. To replace it with the backup, " + emptying + ".");
         }
         LOG.info("The backup in omnipaxos.recovery.restore-from has been restored, so the setting can be removed");
+    }
+
+    /** Returns a positive number that identifies a backup on every node. */
+    public static long fingerprint(BackupHeader header) {
+        return ClusterIdentity.hash(header.index() + "/" + header.stateChecksum());
     }
 
     /** Returns the index at which a restored log continues: the time in microseconds, so that fencing tokens rise. */
