@@ -57,9 +57,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
@@ -176,6 +179,26 @@ class PeerFilterTest {
         new PeerFilter("/omnipaxos", () -> new PeerEndpoint(receiver.endpoint()))
                 .doFilter(request, response, new MockFilterChain());
         return response;
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aWebServerThatCannotUpgradeIsReportedOnce(CapturedOutput output) throws Exception {
+        PeerFilter filter = new PeerFilter("/omnipaxos", () -> new PeerEndpoint(one.endpoint()));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            // Like Jetty 12.0, this request does not implement the upgrade.
+            MockHttpServletRequest request = mockRequest("127.0.0.1");
+            request.setRequestURI("/omnipaxos/frames");
+            request.setContent(new byte[0]);
+            request.addHeader("Connection", "Upgrade");
+            request.addHeader("Upgrade", "omnipaxos/1");
+            MockHttpServletResponse response = new MockHttpServletResponse();
+            filter.doFilter(request, response, new MockFilterChain());
+            assertThat(response.getStatus()).isEqualTo(501);
+        }
+
+        assertThat(output).containsOnlyOnce("Set omnipaxos.transport.port to a port for peers");
     }
 
     @Test
