@@ -85,8 +85,9 @@ class ManifestTests {
     void withMaxUnavailableARolloutWaitsForAPendingPod() {
         release.cluster.startControllers(true);
         try {
+            release.start(Release.QUICK.apply(Release.firstManifest()));
             release.cluster.kubelet.hold(release.namespace, "app-0", true);
-            release.apply(Release.QUICK.apply(Release.firstManifest()));
+            release.delete(release.pod("app-0"));
             release.awaitReady(2);
             List<RunningPod> quorum = release.pods();
             release.leader();
