@@ -20,6 +20,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ public final class LockTable {
     /** The last token from level 4. It runs ahead of the index, so names do not follow it: their tokens are compared with a leader's. */
     private long highestToken;
 
-    private volatile long footprint;
+    private final AtomicLong footprint = new AtomicLong();
 
     /** Identifies one request for a lock. */
     public record Request(long session, long number) {}
@@ -115,7 +116,7 @@ public final class LockTable {
 
     /** Returns the estimated heap use of all locks and waiters, in bytes. */
     public long footprint() {
-        return footprint;
+        return footprint.get();
     }
 
     /** Returns the estimated heap use of one lock, in bytes. */
@@ -348,7 +349,7 @@ public final class LockTable {
         for (Lock lock : List.copyOf(locks.values())) {
             int queued = lock.waiters().size();
             lock.waiters().keySet().removeIf(waiter -> waiter.session() == session);
-            footprint -= (long) WAITER_BYTES * (queued - lock.waiters().size());
+            footprint.addAndGet((long) WAITER_BYTES * (lock.waiters().size() - queued));
             if (lock.holder != null && lock.holder.session() == session) {
                 release(index, lock, wallMillis);
                 lock.orphaned = lock.holder == null;
@@ -370,7 +371,7 @@ public final class LockTable {
     private void passOn(long index, Lock lock, long wallMillis) {
         if (lock.waiters().isEmpty()) {
             locks.remove(lock.key);
-            footprint -= footprint(lock.key);
+            footprint.addAndGet(-footprint(lock.key));
         } else {
             Request first = lock.waiters().keySet().iterator().next();
             grant(index, lock, first, Objects.requireNonNull(dequeue(lock, first)), wallMillis);
@@ -379,16 +380,16 @@ public final class LockTable {
 
     private void add(Lock lock) {
         locks.put(lock.key, lock);
-        footprint += footprint(lock.key);
+        footprint.addAndGet(footprint(lock.key));
     }
 
     private void enqueue(Lock lock, Request request, long keepUntilMillis) {
-        footprint += lock.enqueue(request, keepUntilMillis) ? WAITER_BYTES : 0;
+        footprint.addAndGet(lock.enqueue(request, keepUntilMillis) ? WAITER_BYTES : 0);
     }
 
     private @Nullable Long dequeue(Lock lock, Request request) {
         Long keepUntilMillis = lock.waiters().remove(request);
-        footprint -= keepUntilMillis == null ? 0 : WAITER_BYTES;
+        footprint.addAndGet(keepUntilMillis == null ? 0 : -WAITER_BYTES);
         return keepUntilMillis;
     }
 
