@@ -55,7 +55,7 @@ public final class FencedResource {
     private final TokenGuard guard;
     private final Runnable serverCheck;
 
-    /** @param written runs after each write that succeeded */
+    /** @param serverCheck runs before each write, and throws if the server is unsuitable */
     FencedResource(String resource, LongSupplier token, TokenGuard guard, Runnable serverCheck) {
         this.resource = resource;
         this.token = token;
