@@ -37,7 +37,7 @@ final class NodeOrDemo implements ApplicationListener<ApplicationEnvironmentPrep
             application.addPrimarySources(List.of(DemoApplication.class));
             event.getEnvironment().getPropertySources().addLast(new MapPropertySource("demo", DEMO_DEFAULTS));
             // The nodes in this process are simulated: what happens to them is shown on the page, and is no news here.
-            LoggingSystem.get(application.getClassLoader()).setLogLevel("io.omnipaxos.node", LogLevel.OFF);
+            LoggingSystem.get(application.getClassLoader()).setLogLevel("io.omnipaxos.internal", LogLevel.OFF);
         }
     }
 

@@ -72,7 +72,7 @@ public final class Applier {
     /** Decides when to take a snapshot, and stores it. Called on the applying thread. */
     public interface Snapshots {
 
-        void applied(List<LogEntry> entries);
+        void applied(int entries, long bytes);
 
         void restored(SnapshotInfo snapshot);
 
@@ -144,12 +144,6 @@ public final class Applier {
         if (tasksDone.get() > 0) {
             applyThrough(wantedThrough);
         }
-    }
-
-    /** Up to where the stored entries are decided, durable and applied. The loop's. */
-    public long readableThrough() {
-        // A snapshot that was found at the start may reach further than what this node knows to be decided again.
-        return Math.min(appliedIndex, wantedThrough);
     }
 
     /** Takes a snapshot if one is wanted. Any thread. */
@@ -232,7 +226,9 @@ public final class Applier {
                     apply(index, entry);
                     appliedIndex = index++;
                 }
-                snapshots.applied(entries);
+                snapshots.applied(
+                        entries.size(),
+                        entries.stream().mapToLong(LogEntry::size).sum());
                 offer();
             }
             done();

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** The log and the threads of one start of a node. The threads are created on first use. Used under the monitor. */
 final class Attachment implements SerialExecutor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Attachment.class);
 
     final SessionLog log;
     final NodeSettings node;

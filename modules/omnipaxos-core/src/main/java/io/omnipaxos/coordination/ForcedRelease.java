@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ForcedRelease {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ForcedRelease.class);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int SLOT_ATTEMPTS = 50;

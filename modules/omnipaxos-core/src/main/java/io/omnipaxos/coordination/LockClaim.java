@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LockClaim implements GrantedLock, SessionBound {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LockClaim.class);
 
     final SessionLease session;
     final LockTable.Request request;

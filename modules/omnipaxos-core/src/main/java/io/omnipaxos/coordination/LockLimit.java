@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LockLimit {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LockLimit.class);
 
     private final int maxLocks;
     private final LongSupplier maxBytes;

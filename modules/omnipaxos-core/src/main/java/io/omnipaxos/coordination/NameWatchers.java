@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /** Reports changed names on one thread at a time, however many change at once. Thread-safe. */
 final class NameWatchers {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NameWatchers.class);
 
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private Set<String> unreported = new LinkedHashSet<>();

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NamedLeadership implements Grantor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NamedLeadership.class);
 
     private static final NodeObserver UNOBSERVED = new NodeObserver() {};
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** Opens a session when one is needed, renews it, and replaces it after it has ended. Used under the monitor. */
 final class SessionKeeper {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
 
     private final Attachment attachment;
     private final Supplier<SessionTable> table;

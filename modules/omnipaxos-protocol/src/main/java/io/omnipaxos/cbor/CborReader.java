@@ -1,8 +1,6 @@
 package io.omnipaxos.cbor;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -120,17 +118,9 @@ public final class CborReader {
     }
 
     private String decoded(byte[] encoded) {
-        String lenient = new String(encoded, StandardCharsets.UTF_8);
-        // Malformed input leaves a replacement character, so only such a text needs the slower, strict decoder.
-        if (lenient.indexOf('\uFFFD') < 0) {
-            return lenient;
-        }
         try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(encoded))
-                    .toString();
-        } catch (CharacterCodingException malformed) {
+            return Utf8.decode(encoded);
+        } catch (IllegalArgumentException malformed) {
             throw failure("a string is not valid UTF-8");
         }
     }

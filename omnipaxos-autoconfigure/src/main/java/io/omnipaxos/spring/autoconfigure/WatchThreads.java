@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
+import io.omnipaxos.internal.concurrent.Daemons;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -11,6 +11,6 @@ final class WatchThreads {
 
     static ExecutorService of(long pid) {
 
-        return Executors.newCachedThreadPool(new DaemonThreadFactory(pid, "watch"));
+        return Executors.newCachedThreadPool(Daemons.named(pid, "watch"));
     }
 }

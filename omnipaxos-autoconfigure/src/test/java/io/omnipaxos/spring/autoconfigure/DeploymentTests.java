@@ -6,9 +6,9 @@ import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.http.authentication.PeerSecurity;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosStartupException;
-import io.omnipaxos.spring.transport.PeerSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

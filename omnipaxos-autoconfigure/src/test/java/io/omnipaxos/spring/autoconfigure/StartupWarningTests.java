@@ -35,7 +35,6 @@ class StartupWarningTests {
     @CsvSource(delimiter = '|', textBlock = """
     omnipaxos.handover.drain-timeout=15 | drain-timeout has no unit: 15 is read as 15ms
     omnipaxos.storage.snapshot-after-size=${UNSET:64} | snapshot-after-size has no unit: 64 is read as 64B
-    omnipaxos.storage.directory=/data/z\u00c3\u00bcrich | omnipaxos.storage.directory appears to be in the wrong encoding
     spring.lifecycle.timeout-per-shutdown-phase=30 | (30ms) leaves no time
     spring.task.scheduling.shutdown.await-termination-period=60s | interrupted after 27500ms
     spring.task.execution.shutdown.await-termination-period=40s | Raise spring.lifecycle.timeout-per-shutdown-phase

@@ -179,7 +179,6 @@ class WrittenPropertiesTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        pid: 010                                  | omnipaxos.pid     | written as 010, which YAML reads as the octal number 8; write 10
         peers: {010: http://127.0.0.1:1}          | omnipaxos.peers.8 | written as 010
         election-tick-timeout: 020                | omnipaxos.election-tick-timeout | write 20, or 16 if that is meant
         peers: ["http://127.0.0.1", "http://[::1]"] | omnipaxos.peers   | is numbered from 0, as a list is, but each URL needs the pid of its node

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DatabaseLeadership {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseLeadership.class);
 
     private final long pid;
     private final Host host;

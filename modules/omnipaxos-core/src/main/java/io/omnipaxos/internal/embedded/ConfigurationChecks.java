@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Reports settings that are valid by themselves, but would keep a cluster from recovering from the failure of a node. */
 final class ConfigurationChecks {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigurationChecks.class);
 
     private static final int READ_BYTES = 1 << 20;
 

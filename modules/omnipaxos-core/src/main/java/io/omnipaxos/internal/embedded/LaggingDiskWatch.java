@@ -23,7 +23,7 @@ final class LaggingDiskWatch {
     /** In election timeouts: after this time without a lagging write, the next fast one shows that the disk has recovered. */
     private static final int RECOVERY = 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+    private static final Logger LOG = LoggerFactory.getLogger(LaggingDiskWatch.class);
 
     private final long pid;
     private final long timeoutNanos;

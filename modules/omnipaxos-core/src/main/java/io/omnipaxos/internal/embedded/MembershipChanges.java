@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Tells the replica which membership changes to make by itself, and when. Used on the loop, unless a method says otherwise. */
 final class MembershipChanges implements MembershipWorkload {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
 
     /** Work that lasts longer is taken to be endless. */
     private static final Duration MAX_WAIT = Duration.ofHours(12);

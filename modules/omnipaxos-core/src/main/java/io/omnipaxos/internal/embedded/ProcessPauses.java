@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ProcessPauses {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessPauses.class);
 
     private static final long AFTER_ONE = TimeUnit.MINUTES.toNanos(1);
     private static final long AFTER_SEVERAL = TimeUnit.MINUTES.toNanos(10);

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SerializedStorage extends ForwardingStorage {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+    private static final Logger LOG = LoggerFactory.getLogger(SerializedStorage.class);
 
     private final boolean acceptsLowerGrant;
     private final boolean allowsCheckDuringWrite;

@@ -21,7 +21,7 @@ public record NodeThreads(
     /** For how long the end waits for each thread of the node itself: a lock that is not released stops the next start. */
     public static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.OmniPaxosNode");
+    private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
 
     static NodeThreads start(Host host, long pid) {
         String prefix = "omnipaxos-" + pid + "-";

@@ -2,7 +2,6 @@ package io.omnipaxos.internal.runtime;
 
 import io.omnipaxos.apply.Applier;
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.SnapshotException;
@@ -13,7 +12,6 @@ import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotTaker implements Applier.Snapshots {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.omnipaxos.node.SnapshotTaker");
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final NodeSettings settings;
@@ -106,11 +104,9 @@ public final class SnapshotTaker implements Applier.Snapshots {
 
     /** Entries were applied. The applying thread's. */
     @Override
-    public void applied(List<LogEntry> entries) {
-        entriesSince += entries.size();
-        for (LogEntry entry : entries) {
-            bytesSince += entry.size();
-        }
+    public void applied(int entries, long bytes) {
+        entriesSince += entries;
+        bytesSince += bytes;
     }
 
     /**

@@ -9,19 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** The messages of a leadership. Those of a named leadership differ only in their prefix and logger. */
+/** The messages of a leadership. Those of a named leadership differ only in their prefix . */
 final class LeadershipLog {
 
-    // Applications configure these loggers by name.
-    private static final Logger CLUSTER = LoggerFactory.getLogger("io.omnipaxos.node.Handover");
-    private static final Logger NAMES = LoggerFactory.getLogger("io.omnipaxos.coordination.Coordinator");
+    private static final Logger LOGGER = LoggerFactory.getLogger(LeadershipLog.class);
 
     private final String name;
-    private final Logger logger;
 
     LeadershipLog(String name) {
         this.name = name;
-        this.logger = name.isEmpty() ? CLUSTER : NAMES;
     }
 
     /** Prefixes a message with the name of the leadership, if it has one. */
@@ -32,7 +28,7 @@ final class LeadershipLog {
     void handoverRefused(LeadershipContext context, String reason) {
         String message =
                 named("leadership is not handed over: " + context.directory().withNames(reason));
-        logger.atLevel(KeyNames.isInternal(name) ? Level.DEBUG : Level.INFO).log("{}", message);
+        LOGGER.atLevel(KeyNames.isInternal(name) ? Level.DEBUG : Level.INFO).log("{}", message);
         context.events().accept(NodeEvent.Kind.HANDOVER, message);
     }
 
@@ -40,11 +36,11 @@ final class LeadershipLog {
         String message = named("the revoked callback did not return within "
                 + text(context.settings().revokeTimeout()));
         context.events().accept(NodeEvent.Kind.HANDOVER, message);
-        logger.error("{}: leadership is given up anyway", message);
+        LOGGER.error("{}: leadership is given up anyway", message);
     }
 
     void callbackIsOverdue(String callback, Duration limit, Thread thread) {
-        logger.warn(
+        LOGGER.warn(
                 "{} has not returned within {}, and later callbacks and work wait for it. It is interrupted once the leadership has"
                         + " ended. Move a loop to a @WhileLeader method, or raise omnipaxos.callback.revoke-timeout",
                 named(callback),
@@ -53,20 +49,20 @@ final class LeadershipLog {
     }
 
     void callbackIsInterrupted(String callback) {
-        logger.error(
+        LOGGER.error(
                 "{} is interrupted, because it delays the end of the leadership. Move a loop to a @WhileLeader method",
                 named(callback));
     }
 
     void callbackIsAbandoned(String callback, Thread thread) {
-        logger.error(
+        LOGGER.error(
                 "{} is still running, although the leadership has changed. The other callbacks continue without it",
                 named(callback),
                 new ThreadStack(thread));
     }
 
     void callbackEndsApplication() {
-        logger.info(
+        LOGGER.info(
                 "{}",
                 named(
                         "a callback is shutting the application down, so the handover does not wait for the revoked callbacks behind it"));
@@ -76,7 +72,7 @@ final class LeadershipLog {
     void workIsLate(LeadershipContext context, List<String> interrupted, boolean requestedByWork) {
         String message = named("leader-only work did not end within " + text(context.drainTimeout()));
         context.events().accept(NodeEvent.Kind.HANDOVER, message + " and was interrupted: " + interrupted);
-        logger.error(
+        LOGGER.error(
                 "{}: leadership is given up anyway, and only the fencing token protects what that work still writes. Interrupted: {}{}",
                 message,
                 interrupted,
@@ -88,7 +84,7 @@ final class LeadershipLog {
     void interruptedOnLoss(LeadershipContext context, List<String> interrupted) {
         String message = "node " + context.directory().label(context.settings().pid())
                 + " lost its lease while leader-only work was running";
-        logger.warn("{}. Interrupted: {}", named(message), interrupted);
+        LOGGER.warn("{}. Interrupted: {}", named(message), interrupted);
         context.events()
                 .accept(
                         NodeEvent.Kind.LEADER,
@@ -96,7 +92,7 @@ final class LeadershipLog {
     }
 
     void listenerFailed(String event, Throwable failure) {
-        logger.error(
+        LOGGER.error(
                 "{}; nothing else is affected",
                 named("a leadership listener failed on the event '" + event + "'"),
                 failure);

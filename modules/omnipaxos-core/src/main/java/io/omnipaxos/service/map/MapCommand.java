@@ -1,5 +1,6 @@
 package io.omnipaxos.service.map;
 
+import io.omnipaxos.cbor.Utf8;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.omnipaxos.service.map;
 
+import io.omnipaxos.cbor.Utf8;
 import io.omnipaxos.service.map.MapResult.Outcome;
 import java.util.Collections;
 import java.util.Set;

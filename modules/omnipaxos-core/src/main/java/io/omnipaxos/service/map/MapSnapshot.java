@@ -1,5 +1,6 @@
 package io.omnipaxos.service.map;
 
+import io.omnipaxos.cbor.Utf8;
 import io.omnipaxos.statemachine.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

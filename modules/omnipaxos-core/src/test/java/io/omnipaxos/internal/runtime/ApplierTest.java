@@ -272,21 +272,6 @@ class ApplierTest {
         assertThat(restarted.machine.applied()).isEmpty();
     }
 
-    @Test
-    void whatIsAppliedFromASnapshotIsReadableOnlyOnceItIsKnownToBeDecided() {
-        Fixture node = new Fixture(new MemoryStorage());
-        decide(node.storage, LOG);
-        node.applyThrough(3);
-        node.takeSnapshot();
-        Fixture restarted = new Fixture(node.storage.reopen());
-        restarted.begin();
-
-        restarted.applyThrough(2);
-        assertThat(restarted.applier.readableThrough()).isEqualTo(2);
-        restarted.applyThrough(5);
-        assertThat(restarted.applier.readableThrough()).isEqualTo(5);
-    }
-
     /** A machine that can neither apply nor restore. */
     private record Throwing(Exception failure) implements ApplyOnly {
         @Override

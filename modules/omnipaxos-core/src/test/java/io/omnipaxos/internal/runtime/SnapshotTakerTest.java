@@ -173,7 +173,7 @@ class SnapshotTakerTest {
 
     @Test
     void oneThatFailsInAWayThatIsNotDeclaredIsTriedAgain() {
-        taker.applied(Collections.nCopies(3, entry(1)));
+        taker.applied(3, 3L * entry(1).size());
         taker.offer(3, ONE, () -> {
             throw Undeclared.thrown(new InterruptedException("given up"));
         });
@@ -218,7 +218,7 @@ class SnapshotTakerTest {
 
     @Test
     void aStateMachineThatGivesNoneIsAskedAgainLater() {
-        taker.applied(Collections.nCopies(3, entry(1)));
+        taker.applied(3, 3L * entry(1).size());
         taker.offer(3, ONE, () -> {
             throw new AssertionError("not now");
         });
@@ -318,7 +318,7 @@ class SnapshotTakerTest {
     }
 
     private void apply(SnapshotTaker target, int count, int payloadBytes) {
-        target.applied(Collections.nCopies(count, entry(payloadBytes)));
+        target.applied(count, (long) count * entry(payloadBytes).size());
         index += count;
         offer(target);
     }

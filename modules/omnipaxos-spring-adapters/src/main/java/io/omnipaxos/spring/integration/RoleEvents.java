@@ -14,7 +14,7 @@ import org.springframework.integration.support.SmartLifecycleRoleController;
 /** Publishes the events of a role, and makes its endpoints follow them even if a listener throws. */
 final class RoleEvents {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(OmniPaxosLeaderInitiator.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(RoleEvents.class);
 
     private volatile @Nullable ApplicationEventPublisher publisher;
 

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
+import io.omnipaxos.internal.concurrent.Daemons;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ final class CallbackThread implements Executor, AutoCloseable {
     private volatile @Nullable Thread thread;
 
     private Thread newThread(Runnable work) {
-        Thread created = new DaemonThreadFactory("test-callbacks").newThread(work);
+        Thread created = Daemons.numbered("test-callbacks").newThread(work);
         thread = created;
         return created;
     }

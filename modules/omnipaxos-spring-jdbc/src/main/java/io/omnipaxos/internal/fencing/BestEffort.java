@@ -7,7 +7,7 @@ import org.springframework.core.NestedExceptionUtils;
 /** Runs the steps that safety does not depend on, such as naming a session, so that they never fail the application's work. */
 final class BestEffort {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(BestEffort.class);
 
     private BestEffort() {}
 

@@ -15,7 +15,7 @@ import org.springframework.util.ConcurrentLruCache;
  */
 final class LockedRows {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(LockedRows.class);
 
     /** A former holder has this long to finish a commit, before its successor ends the transaction. */
     private static final Duration GRACE = Duration.ofSeconds(1);

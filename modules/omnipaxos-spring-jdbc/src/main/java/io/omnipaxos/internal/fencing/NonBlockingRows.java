@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 record NonBlockingRows(JdbcRows rows, Grant grant, LockedRows locks) implements FenceRows {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(NonBlockingRows.class);
 
     /** The row was not replaced, because it is locked. */
     static final class LockedException extends RuntimeException {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 record StatementCancellation(Connection physical, Runnable request) {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(StatementCancellation.class);
     private static final int WAIT_SECONDS = 1;
 
     /** Sends on a platform thread, because the caller's interrupt status would close the next socket too. */

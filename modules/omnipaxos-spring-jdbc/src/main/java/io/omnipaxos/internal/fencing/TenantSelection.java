@@ -17,7 +17,7 @@ import org.springframework.transaction.TransactionManager;
 /** Finds out whether a transaction is bound to the tenant of its thread when it begins. */
 final class TenantSelection {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(Fencing.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(TenantSelection.class);
 
     private static final String TENANT_CONNECTIONS = "hibernate.multi_tenant_connection_provider";
 

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ReactiveTransactions {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(TransactionalLocks.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(ReactiveTransactions.class);
 
     private static final AtomicLong BEGUN = new AtomicLong();
     private static final AtomicLong ENDED = new AtomicLong();

@@ -21,7 +21,7 @@ import org.springframework.jdbc.support.JdbcUtils;
 /** A connection in auto-commit mode, with the settings to restore before it returns to its pool. Every method may block. */
 final class BorrowedConnection {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ReservedConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BorrowedConnection.class);
 
     /** Serialization failure and deadlock. Above read committed, every lost race between two writers ends in one. */
     private static final Set<String> ROLLED_BACK = Set.of("40001", "40P01");

@@ -15,7 +15,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 /** Statements that check or prepare a connection in auto-commit mode. */
 final class Queries {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogDatabase.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Queries.class);
 
     private Queries() {}
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 record TableNames(@Nullable String schema, String prefix, String qualifiedPrefix) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogDatabase.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TableNames.class);
 
     /**
      * Resolves a configured prefix, once for the life of the process.

@@ -1,20 +1,21 @@
 package io.omnipaxos.internal.jobs;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.report.FailedKey;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.service.job.JobCommand;
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.scheduling.KeyReruns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Requests the reruns of a keyed job's failed and missed keys, on a thread of its own. Each key is read just before its request, so
@@ -22,10 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BulkReruns {
 
+    private static final Logger LOGGER = LoggerFactory.getLogger(BulkReruns.class);
+
     /** The most requests in the log at once. The renewal of the node's session must not wait behind thousands. */
     public static final int BATCH = 100;
 
-    private static final DaemonThreadFactory THREADS = new DaemonThreadFactory("rerun-keys");
+    private static final ThreadFactory THREADS = Daemons.numbered("rerun-keys");
 
     private final JobEnvironment environment;
     private final Set<List<String>> inProgress = ConcurrentHashMap.newKeySet();

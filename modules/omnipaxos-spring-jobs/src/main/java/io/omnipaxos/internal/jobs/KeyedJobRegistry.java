@@ -1,7 +1,5 @@
 package io.omnipaxos.internal.jobs;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
 import io.omnipaxos.internal.jobs.keys.KeyedRecord;
@@ -21,9 +19,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds keyed jobs and their keys by name: those of this node, and those of which it has only the records. Thread-safe. */
 final class KeyedJobRegistry {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(KeyedJobRegistry.class);
 
     private final JobEnvironment environment;
     private final JobReporter reporter;

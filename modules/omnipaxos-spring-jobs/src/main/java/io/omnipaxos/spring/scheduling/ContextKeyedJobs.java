@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.keys.KeyLimit;
 import io.omnipaxos.internal.jobs.keys.KeyedDeclaration;
 import io.omnipaxos.internal.jobs.keys.KeyedJobRunner;
@@ -12,7 +13,6 @@ import io.omnipaxos.internal.timers.KeyedJobSettings;
 import io.omnipaxos.internal.timers.Timers;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.node.NeverLeader;
 import java.time.Clock;
 import java.time.Duration;
@@ -195,7 +195,7 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
             Clock clock = Clock.systemUTC();
             KeyedLog log = new KeyedLog(name, clock);
 
-            ThreadFactory threads = new DaemonThreadFactory("keys-" + name);
+            ThreadFactory threads = Daemons.numbered("keys-" + name);
             work = new KeyedCall(context.getBeanFactory(), name, options, handler, log);
             return scheduledJobs
                     .node()

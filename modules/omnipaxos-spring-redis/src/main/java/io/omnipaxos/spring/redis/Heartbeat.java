@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.redis;
 
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class Heartbeat implements AutoCloseable {
         this.sequence = sequence;
         this.durability = new Durability(settings, calls);
         this.heardAt = takenAt;
-        this.thread = new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory(settings.pid(), "redis-heartbeat"));
+        this.thread = new ScheduledThreadPoolExecutor(1, Daemons.named(settings.pid(), "redis-heartbeat"));
         long period = settings.ownerTimeout().dividedBy(5).toNanos();
         ScheduledFuture<?> unused = thread.scheduleWithFixedDelay(this::beat, period, period, TimeUnit.NANOSECONDS);
     }

@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.redis;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.spring.LeaderElectedEvent;
 import io.omnipaxos.spring.LeaderRevokedEvent;
 import io.omnipaxos.spring.StaleTokenException;
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.json.Json;
 import io.omnipaxos.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.redis.fencing.TimeLimit;
@@ -115,8 +115,7 @@ public final class LeaderPublication implements SmartLifecycle {
 
     @Override
     public void start() {
-        ScheduledThreadPoolExecutor started =
-                new ScheduledThreadPoolExecutor(1, new DaemonThreadFactory(pid, "redis-leader"));
+        ScheduledThreadPoolExecutor started = new ScheduledThreadPoolExecutor(1, Daemons.named(pid, "redis-leader"));
         started.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         long period = lease.dividedBy(2).toNanos();
         ScheduledFuture<?> unused = started.scheduleWithFixedDelay(this::update, period, period, TimeUnit.NANOSECONDS);

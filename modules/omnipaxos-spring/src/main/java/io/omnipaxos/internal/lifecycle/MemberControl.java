@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives one thread at a time access to a member's {@link MemberRestarts}, without making a stop wait for a start. A start that outlasts
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
  */
 final class MemberControl {
 
-    private static final Logger LOGGER = Member.LOGGER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(MemberControl.class);
 
     /** How long a start may take to return before the members of lower phases stop, or after its interrupt. */
     private static final Duration GRACE = Duration.ofMillis(500);

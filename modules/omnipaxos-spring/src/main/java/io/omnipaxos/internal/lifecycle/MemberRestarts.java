@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one member running during a leadership. A member that fails is restarted with a growing delay, and one that was stopped
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
  */
 final class MemberRestarts {
 
-    private static final Logger LOGGER = Member.LOGGER;
+    private static final Logger LOGGER = LoggerFactory.getLogger(MemberRestarts.class);
 
     private final Member member;
     private final Executor executor;
@@ -111,7 +112,7 @@ final class MemberRestarts {
     private void observe(boolean running, long nowNanos) {
         if (running && state != State.RUNNING) {
             changeTo(State.RUNNING, nowNanos);
-        } else if (running && nowNanos - sinceNanos >= Backoff.STABLE.toNanos()) {
+        } else if (running && nowNanos - sinceNanos >= RestartDelays.STABLE.toNanos()) {
             failures = 0;
         } else if (!running && state != State.STOPPED) {
             changeTo(State.STOPPED, nowNanos);
@@ -163,7 +164,7 @@ final class MemberRestarts {
     }
 
     private Duration delay() {
-        return Backoff.OF_BEANS.after(failures);
+        return RestartDelays.OF_BEANS.after(failures);
     }
 
     private void changeTo(State next, long nowNanos) {

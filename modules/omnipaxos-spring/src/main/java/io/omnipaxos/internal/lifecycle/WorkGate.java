@@ -69,7 +69,7 @@ public final class WorkGate {
             int count = last == null ? 1 : last.count() + 1;
             failure = new Failure(callback, term, count, System.nanoTime());
             close();
-            term.giveUp(Backoff.OF_TASKS.after(count));
+            term.giveUp(RestartDelays.OF_TASKS.after(count));
         }
     }
 
@@ -118,7 +118,7 @@ public final class WorkGate {
     @Nullable
     ComponentProblem recentFailure() {
         Failure last = failure;
-        return last == null || System.nanoTime() - last.atNanos() > Backoff.STABLE.toNanos()
+        return last == null || System.nanoTime() - last.atNanos() > RestartDelays.STABLE.toNanos()
                 ? null
                 : new ComponentProblem(last.callback(), last.count());
     }

@@ -1,7 +1,8 @@
 package io.omnipaxos.internal.observation;
 
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
+import io.omnipaxos.internal.concurrent.Daemons;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -21,7 +22,7 @@ public final class CachedScan<T> {
     private static final long MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final DaemonThreadFactory THREADS = new DaemonThreadFactory("scan");
+    private static final ThreadFactory THREADS = Daemons.numbered("scan");
 
     private final Supplier<T> scan;
     private final ToIntFunction<T> size;

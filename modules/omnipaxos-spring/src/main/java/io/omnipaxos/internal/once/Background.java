@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.once;
 
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
+import io.omnipaxos.internal.concurrent.Daemons;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** Threads that wait for the cluster, at most one for each name. Stopping interrupts their waits, but no work of the application. */
 final class Background {
 
-    private final ThreadFactory threads = new DaemonThreadFactory("run-once");
+    private final ThreadFactory threads = Daemons.numbered("run-once");
     private final Map<String, Waiter> waiters = new ConcurrentHashMap<>();
 
     private volatile boolean closed;

@@ -55,8 +55,8 @@ public final class BoundValues implements ConfigurationPropertiesBindHandlerAdvi
                 if (!OMNIPAXOS.isAncestorOf(name)) {
                     return super.onSuccess(name, target, context, result);
                 }
-                OctalNumbers.check(context.getConfigurationProperty(), result);
-                MisreadValues.check(name, result, environment);
+
+                MissingUnits.check(name, result, environment);
                 Object value = result instanceof String text ? valueOf(name, text) : result;
                 return value == null ? null : super.onSuccess(name, target, context, value);
             }
@@ -74,7 +74,7 @@ public final class BoundValues implements ConfigurationPropertiesBindHandlerAdvi
                 try {
                     Object value =
                             PropertyBinder.of(environment).bind(name, target).orElse(null);
-                    MisreadValues.check(name, value, environment);
+                    MissingUnits.check(name, value, environment);
                     return known(name, target, context, value);
                 } catch (BindException sameFault) {
                     // What the application wrote is told, not what was left of it.

@@ -14,7 +14,7 @@ import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
  */
 final class UnrecordedTimers {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderOnlyInterceptor.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(UnrecordedTimers.class);
 
     private static final String TRIGGER_TASK = "org.springframework.scheduling.concurrent.ReschedulingRunnable";
     private static final String POOL_TASK = "java.util.concurrent.ScheduledThreadPoolExecutor$ScheduledFutureTask";

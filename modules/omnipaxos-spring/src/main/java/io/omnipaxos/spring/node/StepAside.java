@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.node;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.node.AdditionalCheck;
 import io.omnipaxos.internal.prose.Escapes;
 import io.omnipaxos.internal.tenure.LeadershipView;
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.node.StepAsidePolicy.Check;
 import io.omnipaxos.spring.node.StepAsidePolicy.Decision;
 import io.omnipaxos.spring.node.StepAsidePolicy.Leader;
@@ -76,7 +76,7 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
     @Override
     public void start() {
         // A check that hangs occupies one thread, and the other keeps counting.
-        ScheduledExecutorService started = Executors.newScheduledThreadPool(2, new DaemonThreadFactory("step-aside"));
+        ScheduledExecutorService started = Executors.newScheduledThreadPool(2, Daemons.numbered("step-aside"));
         threads = started;
         long nanos = settings.interval().toNanos();
         Future<?> unused = started.scheduleWithFixedDelay(new Monitor(started), nanos, nanos, TimeUnit.NANOSECONDS);

@@ -20,7 +20,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
  */
 final class FencedExecutors {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(ExecutorPropagation.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(FencedExecutors.class);
 
     private static final WorkContext.Key<Boolean> PROBE = new WorkContext.Key<>();
 

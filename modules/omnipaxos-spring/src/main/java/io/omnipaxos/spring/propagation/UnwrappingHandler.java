@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class UnwrappingHandler implements RejectedExecutionHandler {
 
-    private static final Logger LOGGER = LoggerFactory.getLogger(ExecutorPropagation.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(UnwrappingHandler.class);
 
     private final RejectedExecutionHandler handler;
     private final String executorName;

@@ -4,7 +4,7 @@ import io.omnipaxos.http.client.LeaderConnections;
 import io.omnipaxos.http.client.StreamingExchange;
 import io.omnipaxos.http.client.StreamingExchange.Request;
 import io.omnipaxos.http.client.StreamingExchange.Response;
-import io.omnipaxos.http.support.DaemonThreads;
+import io.omnipaxos.http.support.TransportTasks;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.http.ClientTls;
 import io.omnipaxos.spring.http.Origin;
@@ -66,7 +66,7 @@ public final class RequestForwarder implements AutoCloseable {
      */
     public RequestForwarder(Settings settings, Supplier<ClientTls> tls) {
         this.settings = settings;
-        this.watch = DaemonThreads.timer(settings.ownPid, "forward-watch");
+        this.watch = TransportTasks.timer(settings.ownPid, "forward-watch");
         // What comes after the end is not watched any more.
         this.watch.setRejectedExecutionHandler(new DiscardPolicy());
         this.connections = new LeaderConnections(settings.maxConnections, settings.connectTimeout, tls, watch);

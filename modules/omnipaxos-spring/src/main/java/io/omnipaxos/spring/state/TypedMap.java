@@ -1,12 +1,12 @@
 package io.omnipaxos.spring.state;
 
+import io.omnipaxos.cbor.Utf8;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.service.map.MapCodec;
 import io.omnipaxos.service.map.MapCommand;
 import io.omnipaxos.service.map.MapOperation;
 import io.omnipaxos.service.map.MapResult;
 import io.omnipaxos.service.map.MapStore;
-import io.omnipaxos.service.map.Utf8;
 import io.omnipaxos.spring.state.MapLimitException.Limit;
 import java.util.Collections;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.omnipaxos.http.client;
 
-import io.omnipaxos.http.support.DaemonThreads;
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.spring.http.HostLookup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -92,7 +92,7 @@ public final class FallbackHostLookup implements HostLookup {
         private FutureTask<InetAddress[]> startLookup() {
             FutureTask<InetAddress[]> lookup = new FutureTask<>(this::lookUp);
             deadline = System.nanoTime() + timeout.toNanos();
-            DaemonThreads.named(pid, "peer-lookup").newThread(lookup).start();
+            Daemons.named(pid, "peer-lookup").newThread(lookup).start();
             return lookup;
         }
 

@@ -8,7 +8,7 @@ import io.omnipaxos.http.protocol.MembersCodec;
 import io.omnipaxos.http.protocol.PeerService;
 import io.omnipaxos.http.protocol.RequestIdentity;
 import io.omnipaxos.http.settings.HttpTransportSettings;
-import io.omnipaxos.http.support.DaemonThreads;
+import io.omnipaxos.http.support.TransportTasks;
 import io.omnipaxos.spring.http.HostLookup;
 import java.net.URI;
 import java.util.SortedMap;
@@ -42,7 +42,7 @@ public final class MembersClient implements AutoCloseable {
     public MembersClient(HttpTransportSettings settings) {
         this.settings = settings;
         this.codec = new MembersCodec(settings.maxMessageBytes());
-        this.watch = DaemonThreads.timer(settings.pid(), "join-watch");
+        this.watch = TransportTasks.timer(settings.pid(), "join-watch");
         this.http = new PeerHttp(
                 settings, MessageSigner.of(settings.security()), settings.requestTimeout(), HostLookup.SYSTEM, watch);
     }

@@ -1,14 +1,14 @@
 package io.omnipaxos.http.client;
 
+import io.omnipaxos.internal.concurrent.Backoff;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Decides when a node next tries to open its incoming stream of one lane. Times are in nanoseconds. Not thread-safe. */
 final class StreamRetries {
 
-    /** Doubled after each failure. The handshakes of new streams must not compete with those of the lanes, which come first. */
-    private static final long FIRST_DELAY = TimeUnit.SECONDS.toNanos(1);
-
-    private static final int MAX_DOUBLINGS = 6;
+    /**  The handshakes of new streams must not compete with those of the lanes, which come first. */
+    private static final Backoff DELAYS = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(64));
 
     /** Longer than a stream lasts whose counterparts are missing. */
     private static final long USEFUL_AGE = TimeUnit.MINUTES.toNanos(1);
@@ -35,7 +35,7 @@ final class StreamRetries {
     /** An attempt has failed, or its stream has ended. */
     void ended(long startedAt, long now) {
         failures = now - startedAt > USEFUL_AGE ? 0 : failures;
-        dueAt = now + (FIRST_DELAY << Math.min(failures++, MAX_DOUBLINGS));
+        dueAt = now + DELAYS.after(++failures).toNanos();
     }
 
     /** The peer has opened a stream. That ends soon without the other three, so four that each wait for their own turn may never meet. */

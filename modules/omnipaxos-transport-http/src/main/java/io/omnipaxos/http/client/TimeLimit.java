@@ -1,6 +1,6 @@
 package io.omnipaxos.http.client;
 
-import io.omnipaxos.http.support.DaemonThreads;
+import io.omnipaxos.http.support.TransportTasks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -95,6 +95,6 @@ final class TimeLimit {
                 lookIn(nanos - (now - running.getFirst().started));
             }
         }
-        late.forEach(request -> DaemonThreads.runGuarded(request.abort));
+        late.forEach(request -> TransportTasks.runGuarded(request.abort));
     }
 }

@@ -1,7 +1,8 @@
 package io.omnipaxos.http.server;
 
 import io.omnipaxos.http.authentication.PeerTls;
-import io.omnipaxos.http.support.DaemonThreads;
+import io.omnipaxos.http.support.TransportTasks;
+import io.omnipaxos.internal.concurrent.Daemons;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -102,7 +103,7 @@ public final class PeerServer implements AutoCloseable {
             ServerSocket socket = new ServerSocket(requestedPort, 0, address);
             socket.setSoTimeout(TICK_MILLIS);
             listening = socket;
-            threads.execute(() -> DaemonThreads.repeat(() -> closed.getCount() > 0, () -> accept(socket)));
+            threads.execute(() -> TransportTasks.repeat(() -> closed.getCount() > 0, () -> accept(socket)));
         } catch (IOException | IllegalArgumentException inUse) {
             throw new PeerPortException(requestedPort, address, inUse);
         }
@@ -142,7 +143,7 @@ public final class PeerServer implements AutoCloseable {
     }
 
     private Thread thread(Runnable work) {
-        return DaemonThreads.named(pid, "peer-server-" + threadNumber.incrementAndGet())
+        return Daemons.named(pid, "peer-server-" + threadNumber.incrementAndGet())
                 .newThread(work);
     }
 

@@ -1,7 +1,5 @@
 package io.omnipaxos.internal.jobs.keys;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
 import io.omnipaxos.internal.concurrent.Interrupter;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
@@ -13,12 +11,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls the key supplier of a job regularly and on request. Only a tick starts a call, and only one call counts at a time, so any
  * number of requests cause at most one further call. Thread-safe.
  */
 public final class KeyListing {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(KeyListing.class);
 
     /** With this many calls that have ignored their interrupt, no further one starts. */
     public static final int MAX_CALLS = 3;

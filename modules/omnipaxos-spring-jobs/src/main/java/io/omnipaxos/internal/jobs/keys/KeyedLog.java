@@ -1,7 +1,5 @@
 package io.omnipaxos.internal.jobs.keys;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.runtime.FailureText;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
@@ -29,6 +29,8 @@ import org.slf4j.helpers.MessageFormatter;
  */
 @SuppressWarnings("serial")
 public final class KeyedLog extends LegacyAbstractLogger {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(KeyedLog.class);
 
     public static final int MAX_PER_KIND = 5;
 

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.jobs.launch;
 
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.engine.JobTimeouts;
 import io.omnipaxos.internal.jobs.runtime.Launcher;
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import java.util.Objects;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -35,7 +35,7 @@ public final class PoolLauncher implements Launcher, AutoCloseable {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new DaemonThreadFactory("job-" + job));
+                Daemons.numbered("job-" + job));
         pool.allowCoreThreadTimeOut(true);
     }
 

@@ -1,16 +1,18 @@
 package io.omnipaxos.internal.jobs.report;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.service.job.JobService;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Recognizes a leader of another application by its jobs: it has some, but none of this node's. Used by the ticking thread only. */
 public final class ForeignLeaderWatch {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ForeignLeaderWatch.class);
 
     public static final int TICKS_PER_CHECK = 100;
 

@@ -1,26 +1,28 @@
 package io.omnipaxos.internal.jobs.report;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
+import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
-import io.omnipaxos.spring.concurrent.DaemonThreadFactory;
 import io.omnipaxos.spring.scheduling.JobEvent;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Publishes events in order on a thread of its own, so that a listener can delay no job and has no token. Thread-safe. */
 public final class JobEventPublisher implements AutoCloseable {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(JobEventPublisher.class);
 
     private static final int MAX_QUEUED = 20_000;
     private static final long SHUTDOWN_SECONDS = 2;
 
     private final ApplicationEventPublisher listeners;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(MAX_QUEUED), new DaemonThreadFactory("job-events"));
+            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(MAX_QUEUED), Daemons.numbered("job-events"));
     private final AtomicBoolean dropping = new AtomicBoolean();
 
     public JobEventPublisher(ApplicationEventPublisher listeners) {

@@ -1,7 +1,5 @@
 package io.omnipaxos.internal.jobs.report;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.engine.Assessment;
 import io.omnipaxos.internal.jobs.engine.Assessment.Delay;
@@ -24,6 +22,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -31,6 +31,8 @@ import org.springframework.util.function.SingletonSupplier;
  * by the ticking thread only, which holds no job's lock when it calls a scheduler or looks at other jobs.
  */
 final class JobWatch {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(JobWatch.class);
 
     private static final long INTERVAL_MILLIS = 1000;
 

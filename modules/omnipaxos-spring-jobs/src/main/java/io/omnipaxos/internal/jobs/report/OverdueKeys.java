@@ -1,7 +1,5 @@
 package io.omnipaxos.internal.jobs.report;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
 import io.omnipaxos.internal.jobs.runtime.KeyText;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.spring.scheduling.JobProblem;
@@ -12,9 +10,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Logs each cause of overdue keys once for their keyed job, until none of its keys is overdue. Used by the ticking thread only. */
 final class OverdueKeys {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(OverdueKeys.class);
 
     private final Map<String, Episode> episodes = new HashMap<>();
 

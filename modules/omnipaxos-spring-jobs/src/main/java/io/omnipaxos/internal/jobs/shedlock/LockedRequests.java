@@ -1,7 +1,5 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
-import static io.omnipaxos.internal.jobs.runtime.JobLogger.LOGGER;
-
 import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
@@ -13,10 +11,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Refuses an operator's request for a run that ShedLock would skip. Thread-safe. */
 record LockedRequests(String job, NodeJobs node, AdoptedLock lock, ExternalLock limits)
         implements NodeJobs.RequestCheck {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(LockedRequests.class);
 
     /** The pool of this replica may be exhausted, while the job's leader is healthy. */
     private static final long TIMEOUT_SECONDS = 3;

@@ -1,4 +1,4 @@
-package io.omnipaxos.service.map;
+package io.omnipaxos.cbor;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -2,19 +2,18 @@ package io.omnipaxos.http.support;
 
 import io.omnipaxos.internal.concurrent.Daemons;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the daemon threads of one node's HTTP transport, named {@code omnipaxos-<pid>-<role>}. */
-public final class DaemonThreads {
+/** Keeps the threads and timers of the HTTP transport running after a failure. */
+public final class TransportTasks {
 
-    private static final Logger logger = LoggerFactory.getLogger(DaemonThreads.class);
+    private static final Logger logger = LoggerFactory.getLogger(TransportTasks.class);
 
     private static final long PAUSE_MILLIS = 100;
 
-    private DaemonThreads() {}
+    private TransportTasks() {}
 
     /** One iteration of a thread's loop. */
     @FunctionalInterface
@@ -22,13 +21,9 @@ public final class DaemonThreads {
         void run() throws InterruptedException;
     }
 
-    public static ThreadFactory named(long pid, String role) {
-        return work -> Daemons.thread("omnipaxos-" + pid + "-" + role, work);
-    }
-
     /** Creates a timer with one thread, which starts with the first task. */
     public static ScheduledThreadPoolExecutor timer(long pid, String role) {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, named(pid, role));
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Daemons.named(pid, role));
         timer.setRemoveOnCancelPolicy(true);
         return timer;
     }
