@@ -61,11 +61,6 @@ public final class CommandFilter {
         return new CommandFilter(AppliedSessions.readFrom(source), newestToken);
     }
 
-    /** What a snapshot begins with. */
-    public byte[] toBytes() {
-        return toBytes(SINGLE_FORMAT);
-    }
-
     byte[] toBytes(byte format) {
         return DataWriter.bytes(target -> {
             target.writeByte(format);

@@ -27,11 +27,6 @@ public final class Checkpoint {
         return new Checkpoint(0, identity, 1, index, Sessions.NONE);
     }
 
-    /** Returns the index of the latest recovery from lost entries, or 0. Indexes were skipped before it. */
-    public long recoveredAt() {
-        return sessions.recoveredAt();
-    }
-
     /** Returns the index of the last entry. */
     public long index() {
         return index;

@@ -24,68 +24,6 @@ public final class OmniPaxosHealthIndicator extends AbstractHealthIndicator {
     private final ComponentHealth components;
     private final JobHealth jobs;
 
-    /**
-     * Makes the indicator.
-     *
-     * @param status of the node, empty before its first start
-     * @param joining what a node does that a running cluster is to take in, empty if it is none
-     * @param notStarted why such a node could not be started, empty if it could or was not tried
-     * @param leaderlessAfter time without a leader after which the node is out of service
-     */
-    public OmniPaxosHealthIndicator(
-            Supplier<Optional<NodeStatus>> status,
-            Supplier<Optional<String>> joining,
-            Supplier<Optional<String>> notStarted,
-            Duration leaderlessAfter) {
-        this(status, joining, notStarted, leaderlessAfter, false);
-    }
-
-    /**
-     * Creates the indicator.
-     *
-     * @param singleNodeConfirmed whether a cluster of one is intended; otherwise a detail points it out
-     */
-    public OmniPaxosHealthIndicator(
-            Supplier<Optional<NodeStatus>> status,
-            Supplier<Optional<String>> joining,
-            Supplier<Optional<String>> notStarted,
-            Duration leaderlessAfter,
-            boolean singleNodeConfirmed) {
-        this(status, joining, notStarted, leaderlessAfter, singleNodeConfirmed, null);
-    }
-
-    /** Creates an indicator whose details also report vacant names and a missing session. */
-    public OmniPaxosHealthIndicator(
-            Supplier<Optional<NodeStatus>> status,
-            Supplier<Optional<String>> joining,
-            Supplier<Optional<String>> notStarted,
-            Duration leaderlessAfter,
-            boolean singleNodeConfirmed,
-            @Nullable Coordinator coordinator) {
-        this(status, joining, notStarted, leaderlessAfter, singleNodeConfirmed, coordinator, null);
-    }
-
-    /** Creates an indicator that also reports leader-only components that are not running. */
-    public OmniPaxosHealthIndicator(
-            Supplier<Optional<NodeStatus>> status,
-            Supplier<Optional<String>> joining,
-            Supplier<Optional<String>> notStarted,
-            Duration leaderlessAfter,
-            boolean singleNodeConfirmed,
-            @Nullable Coordinator coordinator,
-            @Nullable LeaderLifecycles lifecycles) {
-        this(
-                status,
-                joining,
-                notStarted,
-                leaderlessAfter,
-                singleNodeConfirmed,
-                coordinator,
-                lifecycles,
-                null,
-                List::of);
-    }
-
     /** Creates an indicator whose details also report the jobs that do not run, and unfinished run-once work. */
     public OmniPaxosHealthIndicator(
             Supplier<Optional<NodeStatus>> status,

@@ -107,6 +107,13 @@ class OmniPaxosEndpointTests {
             throw new AssertionError("nobody starts it");
         });
         return new OmniPaxosEndpoint(
-                present, peers, urls, new FakeLeadership(), new ClusterReconfiguration(node, peers), node::snapshot);
+                present,
+                peers,
+                urls,
+                new FakeLeadership(),
+                new ClusterReconfiguration(node, peers),
+                node::snapshot,
+                null,
+                null);
     }
 }

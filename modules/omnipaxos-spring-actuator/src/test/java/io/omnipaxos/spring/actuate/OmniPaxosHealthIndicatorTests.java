@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.NodeStatus.State;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.health.contributor.Health;
@@ -78,7 +79,15 @@ class OmniPaxosHealthIndicatorTests {
     @Test
     void isDownIfItCouldNotBeStartedWithWhatAMemberToldIt() {
         Health health = new OmniPaxosHealthIndicator(
-                        Optional::empty, Optional::empty, () -> Optional.of("could not be started: no port"), THRESHOLD)
+                        Optional::empty,
+                        Optional::empty,
+                        () -> Optional.of("could not be started: no port"),
+                        THRESHOLD,
+                        false,
+                        null,
+                        null,
+                        null,
+                        List::of)
                 .health();
 
         assertThat(health.getStatus()).isEqualTo(Status.DOWN);
@@ -87,7 +96,16 @@ class OmniPaxosHealthIndicatorTests {
 
     @Test
     void isUnknownBeforeTheStart() {
-        assertThat(new OmniPaxosHealthIndicator(Optional::empty, Optional::empty, Optional::empty, THRESHOLD)
+        assertThat(new OmniPaxosHealthIndicator(
+                                Optional::empty,
+                                Optional::empty,
+                                Optional::empty,
+                                THRESHOLD,
+                                false,
+                                null,
+                                null,
+                                null,
+                                List::of)
                         .health()
                         .getStatus())
                 .isEqualTo(Status.UNKNOWN);
@@ -102,7 +120,15 @@ class OmniPaxosHealthIndicatorTests {
     @Test
     void isOutOfServiceWhileItAsksForTheMembers() {
         Health health = new OmniPaxosHealthIndicator(
-                        Optional::empty, () -> Optional.of("asks: connection refused"), Optional::empty, THRESHOLD)
+                        Optional::empty,
+                        () -> Optional.of("asks: connection refused"),
+                        Optional::empty,
+                        THRESHOLD,
+                        false,
+                        null,
+                        null,
+                        null,
+                        List::of)
                 .health();
 
         assertThat(health.getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
@@ -115,7 +141,12 @@ class OmniPaxosHealthIndicatorTests {
                         () -> Optional.of(TestStatus.following(2, TestStatus.without1(3))),
                         () -> Optional.of("learns"),
                         Optional::empty,
-                        THRESHOLD)
+                        THRESHOLD,
+                        false,
+                        null,
+                        null,
+                        null,
+                        List::of)
                 .health();
 
         assertThat(health.getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
@@ -132,7 +163,12 @@ class OmniPaxosHealthIndicatorTests {
                         () -> Optional.of(TestStatus.following(2)),
                         () -> Optional.of("learns"),
                         Optional::empty,
-                        THRESHOLD)
+                        THRESHOLD,
+                        false,
+                        null,
+                        null,
+                        null,
+                        List::of)
                 .health();
 
         assertThat(health.getStatus()).isEqualTo(Status.UP);
@@ -148,7 +184,16 @@ class OmniPaxosHealthIndicatorTests {
     }
 
     private static Health health(NodeStatus status) {
-        return new OmniPaxosHealthIndicator(() -> Optional.of(status), Optional::empty, Optional::empty, THRESHOLD)
+        return new OmniPaxosHealthIndicator(
+                        () -> Optional.of(status),
+                        Optional::empty,
+                        Optional::empty,
+                        THRESHOLD,
+                        false,
+                        null,
+                        null,
+                        null,
+                        List::of)
                 .health();
     }
 }

@@ -42,16 +42,6 @@ public final class LogDatabase {
             boolean isLocal) {}
 
     /**
-     * Creates or checks the tables.
-     *
-     * @param tablePrefix becomes part of the statements as it is
-     * @throws io.omnipaxos.spring.OmniPaxosStartupException if they cannot be used
-     */
-    public LogDatabase(DataSource dataSource, String tablePrefix, SchemaInitialization initialization) {
-        this(dataSource, tablePrefix, initialization, null);
-    }
-
-    /**
      * Creates or checks the tables. If connections differ in their default schema, it uses the one that has this cluster.
      *
      * @param tablePrefix becomes part of the statements as it is

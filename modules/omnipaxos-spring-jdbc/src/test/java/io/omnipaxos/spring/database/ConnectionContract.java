@@ -191,7 +191,7 @@ abstract class ConnectionContract {
 
     private String createTenantWithTheSameTables() {
         server().execute("CREATE SCHEMA " + prefix);
-        new LogDatabase(unpooled(server().port()), prefix + "." + prefix, SchemaInitialization.ALWAYS);
+        new LogDatabase(unpooled(server().port()), prefix + "." + prefix, SchemaInitialization.ALWAYS, null);
         return prefix;
     }
 
@@ -252,7 +252,7 @@ abstract class ConnectionContract {
 
     private LogTables tablesIn(String schema) {
         return open(
-                new LogDatabase(unpooled(server().port()), schema + "." + prefix, SchemaInitialization.NEVER),
+                new LogDatabase(unpooled(server().port()), schema + "." + prefix, SchemaInitialization.NEVER, null),
                 LONG_LEASE);
     }
 

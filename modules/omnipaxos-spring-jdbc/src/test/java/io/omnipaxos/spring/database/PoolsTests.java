@@ -80,7 +80,8 @@ class PoolsTests {
     @Test
     void routingWithoutADefaultTargetNamesTheFix() {
         assertThatExceptionOfType(OmniPaxosStartupException.class)
-                .isThrownBy(() -> new LogDatabase(routing(null), "omnipaxos_", LogDatabase.SchemaInitialization.NEVER))
+                .isThrownBy(() ->
+                        new LogDatabase(routing(null), "omnipaxos_", LogDatabase.SchemaInitialization.NEVER, null))
                 .satisfies(failure -> assertThat(failure.faults().get(0).action())
                         .contains("default target", "@OmniPaxosDataSource"));
     }

@@ -274,8 +274,8 @@ class PostgresConnectionTests extends ConnectionContract {
         database(poolWith("SET search_path = " + schema));
 
         assertThatExceptionOfType(OmniPaxosStartupException.class)
-                .isThrownBy(
-                        () -> new LogDatabase(unpooled(SERVER.port()), prefix, LogDatabase.SchemaInitialization.NEVER))
+                .isThrownBy(() ->
+                        new LogDatabase(unpooled(SERVER.port()), prefix, LogDatabase.SchemaInitialization.NEVER, null))
                 .satisfies(failure -> assertThat(failure.faults().get(0).action())
                         .contains("my-" + prefix, "the connection's default")
                         .doesNotContain("table-prefix"));

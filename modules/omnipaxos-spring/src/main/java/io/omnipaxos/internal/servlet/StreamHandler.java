@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.servlet;
 
-import io.omnipaxos.http.server.FrameExchange;
+import io.omnipaxos.http.server.StreamUpgrade;
 import io.omnipaxos.internal.stream.StreamOutput;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletOutputStream;
@@ -22,14 +22,14 @@ public final class StreamHandler implements HttpUpgradeHandler {
 
     private static final Logger logger = LoggerFactory.getLogger(StreamHandler.class);
 
-    private @Nullable FrameExchange exchange;
+    private @Nullable StreamUpgrade exchange;
     private @Nullable HttpServletRequest request;
     private @Nullable Output output;
 
     /** Called by the web server. */
     public StreamHandler() {}
 
-    public void serve(FrameExchange peer, HttpServletRequest upgrade) {
+    public void serve(StreamUpgrade peer, HttpServletRequest upgrade) {
         exchange = peer;
         request = upgrade;
     }
@@ -63,13 +63,13 @@ public final class StreamHandler implements HttpUpgradeHandler {
     private static final class Output implements StreamOutput, ReadListener, WriteListener {
 
         private final WebConnection connection;
-        private final FrameExchange peer;
+        private final StreamUpgrade peer;
 
         private volatile long lastUsed = System.nanoTime();
         private boolean writing;
         private boolean ended;
 
-        private Output(WebConnection connection, FrameExchange peer) {
+        private Output(WebConnection connection, StreamUpgrade peer) {
             this.connection = connection;
             this.peer = peer;
         }

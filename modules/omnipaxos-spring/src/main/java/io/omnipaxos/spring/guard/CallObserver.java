@@ -32,9 +32,6 @@ public interface CallObserver {
         return true;
     }
 
-    /** No longer called, because a run learns directly whether its method was entered. */
-    default void skipped(Class<?> type, Method method) {}
-
     /** Registers an action that cancels admitted work without a thread if the caller stops it. It receives the failure to report. */
     default void onStop(Consumer<RuntimeException> action) {}
 

@@ -109,10 +109,6 @@ final class ExclusiveMethod {
         }
     }
 
-    Exclusive annotation() {
-        return annotation;
-    }
-
     /** The class and the method. It is the default key, so nodes of different releases must agree on it. */
     String name() {
         return name;

@@ -69,10 +69,6 @@ public final class PeerFailure extends Exception {
         return String.valueOf(getMessage());
     }
 
-    static PeerFailure of(IOException failure, URI address) {
-        return new PeerFailure(wordsFor(failure, address), false, failure);
-    }
-
     /** Without a bundle, only the JVM's truststore vouches for a peer. */
     static PeerFailure of(IOException failure, URI address, boolean hasBundle) {
         String advice = failure instanceof SSLHandshakeException && !hasBundle

@@ -1,8 +1,6 @@
 package io.omnipaxos.internal.stream;
 
 import io.omnipaxos.http.protocol.RequestIdentity;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** The reversed streams between this node and one peer, as the server and the transport use them. Thread-safe. */
 public interface ReversedStreams {
@@ -33,26 +31,4 @@ public interface ReversedStreams {
 
     /** Sends the queued messages if the streams are in use, without waiting for the peer. */
     void flush();
-
-    /** Finds the streams of a peer. */
-    interface Lookup {
-
-        /** Returns null unless the node is a member. */
-        @Nullable
-        ReversedStreams streams(long pid);
-    }
-
-    /** Exposes an object's streams to other packages without adding to the members of its own class. */
-    abstract class Owner {
-
-        private @Nullable ReversedStreams streams;
-
-        protected final void own(ReversedStreams owned) {
-            streams = owned;
-        }
-
-        public static ReversedStreams streamsOf(Owner owner) {
-            return Objects.requireNonNull(owner.streams);
-        }
-    }
 }

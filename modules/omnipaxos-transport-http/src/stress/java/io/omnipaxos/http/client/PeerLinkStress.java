@@ -5,8 +5,6 @@ import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.omnipaxos.http.protocol.Lane;
 import io.omnipaxos.transport.PeerConnection;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -19,13 +17,11 @@ import org.openjdk.jcstress.infra.results.Z_Result;
 public final class PeerLinkStress {
 
     private static final Counters COUNTERS = new Counters();
-    /** Never used, so that it has no thread. */
-    private static final ScheduledExecutorService WATCH = new ScheduledThreadPoolExecutor(0);
 
     private PeerLinkStress() {}
 
     private static PeerLink link() {
-        return new PeerLink(StressSettings.ONE, 2, () -> 0, COUNTERS, WATCH);
+        return new PeerLink(StressSettings.ONE, 2, () -> 0, COUNTERS);
     }
 
     @JCStressTest

@@ -16,6 +16,7 @@ import io.omnipaxos.http.protocol.PeerHeaders;
 import io.omnipaxos.http.protocol.PeerService;
 import io.omnipaxos.http.protocol.RequestIdentity;
 import io.omnipaxos.http.settings.HttpTransportSettings;
+import io.omnipaxos.internal.stream.ReversedStreams;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.Ahead;
 import java.io.ByteArrayInputStream;
@@ -734,6 +735,16 @@ class PeerEndpointTest {
         private @Nullable ClusterConfiguration members = Nodes.members(1L, 2L, 3L);
         private @Nullable RuntimeException fault;
         private final List<Envelope> received = new ArrayList<>();
+
+        @Override
+        public boolean answersWithLog(long pid, Lane lane) {
+            return false;
+        }
+
+        @Override
+        public @Nullable ReversedStreams streams(long pid) {
+            return null;
+        }
 
         @Override
         public boolean isRunning() {

@@ -9,31 +9,21 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The upgraded connections of peers on the application's web server. The server does not close idle ones, and some servers
- * wait for open ones when they end: so both are done here. Each peer and lane has one for frames and one for a stream; if a
+ * wait for open ones when they end: so both are done here. Each peer and lane has one stream; if a
  * second one comes, the peer has lost the first. Safe for use by any thread.
  */
-public final class FrameConnections {
+public final class StreamConnections {
 
     /** Longer than a peer keeps one without using it. */
     public static final Duration IDLE = Duration.ofSeconds(30);
 
-    private final Map<Key, Connection> open = new ConcurrentHashMap<>();
+    private final Map<Key, StreamOutput> open = new ConcurrentHashMap<>();
     private volatile boolean ended;
 
-    private record Key(long pid, Lane lane, boolean stream) {}
+    private record Key(long pid, Lane lane) {}
 
-    /** One of them. */
-    public interface Connection {
-
-        /** When it was used last, as {@link System#nanoTime()}. */
-        long lastUsed();
-
-        /** Closes it soon, by any thread, and waits for nobody. */
-        void close();
-    }
-
-    void opened(RequestIdentity peer, Connection connection) {
-        Connection older = open.put(keyOf(peer, connection), connection);
+    void opened(RequestIdentity peer, StreamOutput connection) {
+        StreamOutput older = open.put(keyOf(peer), connection);
         if (older != null) {
             older.close();
         }
@@ -42,12 +32,12 @@ public final class FrameConnections {
         }
     }
 
-    void closed(RequestIdentity peer, Connection connection) {
-        open.remove(keyOf(peer, connection), connection);
+    void closed(RequestIdentity peer, StreamOutput connection) {
+        open.remove(keyOf(peer), connection);
     }
 
     void closeIdle(long now) {
-        for (Connection connection : open.values()) {
+        for (StreamOutput connection : open.values()) {
             if (now - connection.lastUsed() > IDLE.toNanos()) {
                 connection.close();
             }
@@ -57,14 +47,14 @@ public final class FrameConnections {
     /** Closes all, now and from now on. */
     void end() {
         ended = true;
-        open.values().forEach(Connection::close);
+        open.values().forEach(StreamOutput::close);
     }
 
     boolean isEnded() {
         return ended;
     }
 
-    private static Key keyOf(RequestIdentity peer, Connection connection) {
-        return new Key(peer.sender(), peer.lane(), connection instanceof StreamOutput);
+    private static Key keyOf(RequestIdentity peer) {
+        return new Key(peer.sender(), peer.lane());
     }
 }
