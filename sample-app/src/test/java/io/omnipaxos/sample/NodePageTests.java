@@ -34,7 +34,6 @@ class NodePageTests {
                 .doesNotContain("memory");
     }
 
-    /** A name would raise the feature level, and so exclude nodes of earlier releases from the cluster. */
     @Test
     void declaresNoNames(@Autowired Leaderships leaderships) {
         assertThat(leaderships.status()).isEmpty();

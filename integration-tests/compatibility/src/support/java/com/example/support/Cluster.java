@@ -1,11 +1,9 @@
 package com.example.support;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,12 +75,6 @@ public final class Cluster implements BeforeAllCallback, AfterAllCallback {
                         Program.inBackground(() -> start(2, peerPorts)))
                 .join();
         leader();
-        for (Node node : nodes.values()) {
-            await("the newest feature level")
-                    .untilAsserted(
-                            () -> assertThat(node.bean(RestartableNode.class).featureLevel())
-                                    .isEqualTo(Integer.getInteger("programs.level." + mode)));
-        }
     }
 
     private void start(int number, List<Integer> peerPorts) {

@@ -1,6 +1,5 @@
 package io.omnipaxos.compatibility;
 
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.fixtures.Releases;
 import io.omnipaxos.fixtures.Repository;
 import java.io.File;
@@ -9,17 +8,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A version of the library, with the newest feature level that it has in each mode. */
-record Library(String version, int embeddedLevel, int databaseLevel) {
+/** A version of the library. */
+record Library(String version) {
 
     private static final String CURRENT = "current";
 
     static Library lastRelease() {
-        return new Library(Releases.last(), 3, 4);
+        return new Library(Releases.last());
     }
 
     static Library current() {
-        return new Library(CURRENT, Services.OPERATIONS_LEVEL, Services.LOCK_SLOTS_LEVEL);
+        return new Library(CURRENT);
     }
 
     List<Path> jars() {

@@ -98,9 +98,7 @@ final class ProgramRun {
                 "-Dspring.main.banner-mode=off",
                 "-Dspring.data.redis.host=127.0.0.1",
                 "-Dspring.data.redis.port=" + redisPort,
-                "-Dprograms.database-url=" + database.url(database.administrator()),
-                "-Dprograms.level.embedded=" + library.embeddedLevel(),
-                "-Dprograms.level.database=" + library.databaseLevel()));
+                "-Dprograms.database-url=" + database.url(database.administrator())));
         command.addAll(List.of("-cp", classPath, "com.example.support.Runner"));
         command.addAll(names);
         try (database) {

@@ -4,11 +4,11 @@
  * <h2>Adding a service</h2>
  *
  * <p>Implement {@link io.omnipaxos.apply.Service} in a new package below {@code io.omnipaxos.service}, with the next
- * id and feature level, and declare it as a bean in {@code OmniPaxosAutoConfiguration}. It writes through
+ * id, and declare it as a bean in {@code OmniPaxosAutoConfiguration}. It writes through
  * {@code ServiceLog}, and so runs on nodes and in the test kit. All services share the applying thread.
  *
- * <p>To extend a service at a later level, name the feature in {@code laterFeatures()} and return that level from
- * {@code requiredLevel(command)} for the new commands. Its state machine implements {@code FeatureLevelAware}, and
+ * <p>A new format takes the next feature level. One release reads it, and the next one writes it, so no member needs to be
+ * asked. A service names the level in {@code supportedLevel()}. Its state machine implements {@code FeatureLevelAware}, and
  * keeps its earlier behavior and snapshot format below that level.
  *
  * <h2>Formats</h2>

@@ -36,7 +36,6 @@ final class SlotScans {
     private final Map<Long, Long> unannounced = new HashMap<>();
 
     private volatile Map<Long, SessionRow> sessions = Map.of();
-    private boolean hasOlderReplica;
     private boolean announces;
     private long reviewAtNanos = Long.MIN_VALUE;
     private long lastReviewNanos;
@@ -54,8 +53,7 @@ final class SlotScans {
 
     /** Returns whether a review must read the whole table. */
     boolean isScanDue(long nowNanos) {
-        return nowNanos >= scanNotBeforeNanos
-                && (hasOlderReplica || nowNanos >= scanAtNanos || nowNanos < scanUntilNanos);
+        return nowNanos >= scanNotBeforeNanos && (nowNanos >= scanAtNanos || nowNanos < scanUntilNanos);
     }
 
     Set<Integer> taken() {
@@ -113,13 +111,13 @@ final class SlotScans {
         return due;
     }
 
-    /** A session that has ended may have left slots, and one of release 0.5.0 announces nothing. */
+    /** A session that has ended may have left slots. */
     void observe(Map<Long, SessionRow> rows) {
         boolean scans = rows.size() != sessions.size();
-        hasOlderReplica = false;
+
         for (SessionRow row : rows.values()) {
             long announcements = row.counter() / OwnSession.ANNOUNCEMENT;
-            hasOlderReplica |= announcements == 0;
+
             scans |= announcements != counterOf(row.id()) / OwnSession.ANNOUNCEMENT;
         }
         sessions = rows;

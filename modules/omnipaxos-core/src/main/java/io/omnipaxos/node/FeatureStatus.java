@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param level the committed feature level, as far as this node has applied the log
  * @param own the release of this node
- * @param peers by pid; a node is missing if it is unreachable or runs release 0.2.0 or earlier
- * @param message what is disabled and why, or which nodes are refused; null if there is nothing to report
+ * @param peers by pid; a node is missing if it is unreachable
+ * @param message why the lock table is not in use yet, or null
  */
 public record FeatureStatus(
         int level,

@@ -74,19 +74,10 @@ class AppliedStateTest implements AppliedState.Results {
 
     @Test
     void applicationCommandInTheMapFormatNeedsAnAddress() {
-        assertThat(state.services().requiredLevel(Services.APPLICATION, MAP_WRITE))
-                .isEqualTo(2);
-        assertThat(state.services().requiredLevel(Services.APPLICATION, Arrays.copyOf(MAP_WRITE, 20)))
-                .isEqualTo(1);
-    }
-
-    @Test
-    void serviceOfAHigherLevelLeavesNoTrace() throws IOException {
-        AppliedState newer = state(new Journal(1, 1), new MapService(new MapStore(), true), new Journal(3, 3));
-
-        raise(2, state, newer);
-
-        assertThat(snapshot(newer)).isEqualTo(snapshot(state));
+        assertThat(state.services().needsAddress(Services.APPLICATION, MAP_WRITE))
+                .isTrue();
+        assertThat(state.services().needsAddress(Services.APPLICATION, Arrays.copyOf(MAP_WRITE, 20)))
+                .isFalse();
     }
 
     @Test

@@ -2,9 +2,8 @@ package io.omnipaxos.coordination;
 
 import io.omnipaxos.node.SessionService;
 import java.lang.reflect.Proxy;
-import java.util.Map;
 
-/** Presents a coordinator as that of release 0.3.0, which supports only feature level 2. */
+/** Makes a coordinator write the stored data of feature level 2. */
 public final class OlderRelease {
 
     private OlderRelease() {}
@@ -14,6 +13,6 @@ public final class OlderRelease {
                 SessionService.class.getClassLoader(),
                 new Class<?>[] {SessionService.class},
                 (proxy, method, arguments) ->
-                        method.getName().equals("laterFeatures") ? Map.of() : method.invoke(coordinator, arguments));
+                        method.getName().endsWith("Level") ? 2 : method.invoke(coordinator, arguments));
     }
 }

@@ -2,16 +2,14 @@ package io.omnipaxos.database;
 
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.coordination.LockRelease;
 import io.omnipaxos.coordination.OlderRelease;
 import io.omnipaxos.database.SimulatedCluster.Instance;
-import io.omnipaxos.node.NodeEvent;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,45 +34,22 @@ class DatabaseFeatureLevelTest {
     }
 
     @Test
-    void levelIsRaisedOnlyByAReleaseAfterTheLastOlderReplicaHasGone() {
+    void logOfLevelTwoIsRaisedByTheNextReplicaAndKeepsItsLocks() {
         Instance older = start(true);
-        cluster.time.pass(10 * SECOND);
-        Instance newer = start(false);
-        Coordinator coordinator = coordinators.get(newer);
-        assertThat(settled(coordinator.locks().acquire("key", Duration.ZERO))).isPresent();
-
-        assertThatThrownBy(() -> settled(coordinator.releaseLock("key", 0, Duration.ofSeconds(5))))
-                .hasMessageContaining("supports only level 2");
-        older.kill();
-        cluster.time.pass(30 * SECOND);
-        assertThat(newer.node.featureLevel()).isEqualTo(2);
-
-        assertThat(settled(coordinator.releaseLock("key", 0, Duration.ofSeconds(5)))
-                        .outcome())
-                .isEqualTo(LockRelease.Outcome.RELEASED);
-        assertThat(newer.node.featureLevel()).isEqualTo(3);
-
-        Instance rolledBack = start(true);
-        cluster.time.pass(10 * SECOND);
-        assertThat(rolledBack.node.status().events())
-                .anyMatch(event ->
-                        event.kind() == NodeEvent.Kind.FAILURE && event.reason().contains("feature level 3"));
-    }
-
-    @Test
-    void replicaThatIsStillReadingTheLogDoesNotTakeItForANewOne() {
-        Instance older = start(true);
-        cluster.time.pass(10 * SECOND);
-        Instance newer = start(false);
-        cluster.time.pass(10 * SECOND);
-        older.kill();
-        cluster.time.pass(30 * SECOND);
-
-        Instance starting = start(false);
-        assertThat(settled(coordinators.get(starting).locks().acquire("key", Duration.ofMinutes(1))))
+        assertThat(settled(coordinators
+                        .get(older)
+                        .locks()
+                        .acquire("key", Duration.ofMinutes(1), Instant.parse("2999-01-01T00:00:00Z"))))
                 .isPresent();
+        assertThat(older.node.featureLevel()).isEqualTo(2);
+        older.kill();
 
-        assertThat(newer.node.featureLevel()).isEqualTo(2);
+        Instance newer = start(false);
+        cluster.time.pass(30 * SECOND);
+
+        assertThat(newer.node.featureLevel()).isEqualTo(3);
+        assertThat(settled(coordinators.get(newer).locks().acquire("key", Duration.ZERO)))
+                .isEmpty();
     }
 
     private Instance start(boolean older) {

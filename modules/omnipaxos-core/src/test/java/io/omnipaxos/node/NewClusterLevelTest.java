@@ -63,7 +63,7 @@ class NewClusterLevelTest {
 
         @Override
         public void setFeatureLevel(int level) {
-            if (level == featureLevel()) {
+            if (level == supportedLevel()) {
                 elected.join();
             }
         }
@@ -71,16 +71,6 @@ class NewClusterLevelTest {
         @Override
         public int id() {
             return 2;
-        }
-
-        @Override
-        public int featureLevel() {
-            return 2;
-        }
-
-        @Override
-        public String feature() {
-            return "a service";
         }
 
         @Override

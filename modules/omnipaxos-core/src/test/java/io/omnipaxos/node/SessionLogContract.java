@@ -47,7 +47,6 @@ public abstract class SessionLogContract extends ServiceLogContract {
 
         assertThat(coordinator.status().openSessions()).isOne();
         assertThat(coordinator.status().clusterLocks()).isZero();
-        assertThat(log.featureLevel()).isEqualTo(3);
     }
 
     @Test

@@ -44,7 +44,7 @@ final class CoordinatedCluster {
     /** Whether an application that has handed over cannot close its node yet. */
     LongPredicate usesNode = pid -> false;
 
-    /** Whether a node that starts now supports only feature level 2, as release 0.3.0 does. */
+    /** Whether a node that starts now writes the stored data of feature level 2. */
     LongPredicate isOlder = pid -> false;
 
     NodeOptions options = LongRun.OPTIONS;

@@ -2,7 +2,6 @@ package io.omnipaxos.simulation;
 
 import static io.omnipaxos.simulation.Clusters.timeouts;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.coordination.LockRelease;
 import io.omnipaxos.coordination.LockRelease.Outcome;
@@ -83,25 +82,7 @@ class ForcedReleaseTest {
     }
 
     @Test
-    void olderNodeBlocksTheReleaseButNoOtherLock() {
-        cluster.isOlder = pid -> pid == 3;
-        cluster.start();
-        FencedLock lock = lock(1);
-        CompletableFuture<LockRelease> release = cluster.node(1).releaseLock(KEY, 0, Duration.ZERO);
-        simulation.run(timeouts(1));
-
-        // More than may wait for a feature level.
-        List<CompletableFuture<Optional<FencedLock>>> others = CoordinatedCluster.numbered(1500).stream()
-                .map(key -> cluster.node(1).locks().acquire(key, Duration.ZERO))
-                .toList();
-
-        others.forEach(other -> assertThat(cluster.await(other)).isPresent());
-        assertThatThrownBy(() -> cluster.await(release)).hasMessageContainingAll("node 3", "supports only level 2");
-        assertThat(lock.isHeld()).isTrue();
-    }
-
-    @Test
-    void updatedClusterStaysAtLevelTwoUntilALockIsReleased() {
+    void lockFromALogOfLevelTwoCanBeReleased() {
         cluster.isOlder = pid -> true;
         cluster.start();
         FencedLock lock = lock(1);
@@ -115,7 +96,6 @@ class ForcedReleaseTest {
         assertThat(cluster.await(cluster.node(2).releaseLock("free", 0, Duration.ZERO))
                         .outcome())
                 .isEqualTo(Outcome.NOT_TAKEN);
-        assertThat(node(2).status().features().message()).contains("level 2 of 3", "forced release");
 
         assertThat(release(2, 0)).isEqualTo(Outcome.RELEASED);
 

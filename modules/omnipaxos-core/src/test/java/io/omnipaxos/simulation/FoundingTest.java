@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every leader of a new cluster has the feature level of the started members, and can therefore record its first run. */
+/** Every leader of a new cluster has the newest feature level, and can therefore record its first run. */
 @QuietNodes
 @Tag("component")
 class FoundingTest {
@@ -92,22 +92,6 @@ class FoundingTest {
         assertThat(cluster.levels()).containsOnly(NEWEST);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void voterWhoseAnnouncementsAreLostKeepsItsLevel(int configured) {
-        MixedCluster cluster = new MixedCluster(1);
-        cluster.isLost = sent -> sent.message() instanceof Announcement;
-        cluster.start(1, NEWEST, configured);
-        cluster.start(2, NEWEST, null);
-        cluster.run(10_000);
-
-        cluster.isLost = sent -> false;
-        cluster.run(10_000);
-
-        assertThat(cluster.node(1).leadership().leader()).isPresent();
-        assertThat(cluster.levels()).containsOnly(configured);
-    }
-
     /** A bare quorum starts and stays. The other members start with it, fail at their start, or come after the first run. */
     private static final class Founding {
 
@@ -115,7 +99,6 @@ class FoundingTest {
         private final MixedCluster cluster;
         private final List<Long> members;
         private final List<Long> quorum;
-        private final int level;
         private final List<Long> absent = new ArrayList<>();
         private final List<Integer> levelsOfLeaders = new ArrayList<>();
         private boolean campaigned;
@@ -127,7 +110,7 @@ class FoundingTest {
             Collections.shuffle(members, random);
             quorum = List.copyOf(members.subList(0, nodes / 2 + 1));
             Collections.shuffle(members, random);
-            level = random.nextInt(5) == 0 ? RECORDS : NEWEST;
+
             cluster.elected = node -> {
                 levelsOfLeaders.add(node.featureLevel());
                 Future<?> unused = node.append(RECORDS, bytes("run"));
@@ -156,13 +139,13 @@ class FoundingTest {
 
         private void startWithFault(long pid) {
             cluster.run(random.nextInt(4) == 0 ? random.nextInt(3000) : random.nextInt(20));
-            // Only a member that every quorum includes is certain to hold the level down.
-            if (quorum.contains(pid) || (level == NEWEST && random.nextInt(3) == 0)) {
+
+            if (quorum.contains(pid) || random.nextInt(3) == 0) {
                 start(pid);
                 return;
             }
             absent.add(pid);
-            if (level == NEWEST && random.nextBoolean()) {
+            if (random.nextBoolean()) {
                 start(pid);
                 cluster.runSteps(random.nextInt(30));
                 cluster.kill(pid);
@@ -179,12 +162,12 @@ class FoundingTest {
         }
 
         private void start(long pid) {
-            cluster.start(pid, NEWEST, pid == quorum.get(0) && level < NEWEST ? level : null);
+            cluster.start(pid, NEWEST, null);
         }
 
         private void assertRecorded(List<Long> pids) {
-            assertThat(levelsOfLeaders).as("the level at each election").containsOnly(level);
-            assertThat(cluster.levels()).containsOnly(level);
+            assertThat(levelsOfLeaders).as("the level at each election").containsOnly(NEWEST);
+            assertThat(cluster.levels()).containsOnly(NEWEST);
             assertThat(pids)
                     .allSatisfy(pid -> assertThat(cluster.text(pid, RECORDS)).startsWith("run"));
         }

@@ -2,20 +2,16 @@ package io.omnipaxos.simulation;
 
 import io.omnipaxos.apply.Journal;
 import io.omnipaxos.apply.Services;
-import io.omnipaxos.cbor.CborWriter;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.message.Envelope;
-import io.omnipaxos.message.Message;
 import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.transport.PeerConnection;
 import io.omnipaxos.transport.Transport;
-import io.omnipaxos.wire.MessageWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -24,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Nodes of different releases in virtual time. */
+/** Nodes with services of different feature levels in virtual time. */
 final class MixedCluster {
 
     static final List<Long> PIDS = List.of(1L, 2L, 3L);
@@ -34,7 +30,6 @@ final class MixedCluster {
     private final Map<Long, MemoryDisk> disks = new TreeMap<>();
     private final Map<Long, Instance> instances = new TreeMap<>();
     private double loss;
-    private long foreignPid;
 
     /** Receives a node when its application is told that it leads. */
     Consumer<OmniPaxosNode> elected = node -> {};
@@ -54,7 +49,7 @@ final class MixedCluster {
         members.forEach(pid -> disks.put(pid, new MemoryDisk(random.split(), 100_000)));
     }
 
-    /** Restarts a node with a release that has a journal for each level from 2 up to the supported one. */
+    /** Restarts a node with a journal for each level from 2 up to the supported one. */
     void start(long pid, int supportedLevel, Integer configuredLevel) {
         kill(pid);
         Instance instance = new Instance(pid, supportedLevel, configuredLevel);
@@ -78,23 +73,6 @@ final class MixedCluster {
 
     void loseMessages(double share) {
         loss = share;
-    }
-
-    /** From now on, the messages of this node carry the identity of another cluster. */
-    void makeForeign(long pid) {
-        foreignPid = pid;
-    }
-
-    private Envelope asReceived(Envelope sent) {
-        return sent.from() == foreignPid && sent.origin() > 0
-                ? new Envelope(
-                        sent.clusterId(),
-                        sent.configurationId(),
-                        sent.from(),
-                        sent.to(),
-                        sent.message(),
-                        sent.origin() ^ 1)
-                : sent;
     }
 
     OmniPaxosNode node(long pid) {
@@ -175,12 +153,8 @@ final class MixedCluster {
 
         private void deliver(Envelope envelope) {
             Instance target = instances.get(envelope.to());
-            if (target != null
-                    && random.nextDouble() >= loss
-                    && !isLost.test(envelope)
-                    && (target.journals.size() > 1 || predatesServices(envelope.message()))) {
-                boolean knowOrigins = journals.size() > 1 && target.journals.size() > 1;
-                target.receiver.received(knowOrigins ? asReceived(envelope) : withoutOrigin(envelope));
+            if (target != null && random.nextDouble() >= loss && !isLost.test(envelope)) {
+                target.receiver.received(envelope);
             }
         }
 
@@ -194,17 +168,5 @@ final class MixedCluster {
 
         @Override
         public void close() {}
-    }
-
-    private static Envelope withoutOrigin(Envelope sent) {
-        return new Envelope(sent.clusterId(), sent.configurationId(), sent.from(), sent.to(), sent.message());
-    }
-
-    /** Releases of the first level drop messages with kinds that they do not know. */
-    private static boolean predatesServices(Message message) {
-        CborWriter out = new CborWriter();
-        MessageWriter.write(out, message);
-        String encoded = new String(out.toByteArray(), StandardCharsets.ISO_8859_1);
-        return !encoded.contains("announcement") && !encoded.contains("serviceCommand");
     }
 }

@@ -63,8 +63,7 @@ class RunOnceRecordsTests {
     @BeforeAll
     static void start() {
         context = new AnnotationConfigApplicationContext();
-        TestPropertyValues.of("omnipaxos.storage.type=memory", "omnipaxos.feature-level=2")
-                .applyTo(context);
+        TestPropertyValues.of("omnipaxos.storage.type=memory").applyTo(context);
         context.register(Application.class);
         context.refresh();
         await().atMost(LONG)

@@ -38,7 +38,7 @@ class WithoutMicrometerTests {
                     .getConstructor()
                     .newInstance();
 
-            assertThat(application.call()).isEqualTo(2L);
+            assertThat(application.call()).isEqualTo(3L);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
@@ -63,10 +63,8 @@ class WithoutMicrometerTests {
         public Long call() throws Exception {
             try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
                     .web(WebApplicationType.NONE)
-                    .run(
-                            "--omnipaxos.storage.type=memory",
-                            "--omnipaxos.feature-level=1",
-                            "--spring.main.banner-mode=off")) {
+                    .run("--omnipaxos.storage.type=memory", "--spring.main.banner-mode=off")) {
+
                 await().atMost(Duration.ofSeconds(30)).until(context.getBean(Leadership.class)::isLeader);
                 return context.getBean(RestartableNode.class)
                         .append(new byte[1])

@@ -36,7 +36,7 @@ abstract class DatabaseServerContract extends DatabaseModeContract {
         assertThat(denied.description()).contains(prefix + "session", "denied");
         Instance granted = start(restricted);
         assertThat(granted.lockOnce()).isPositive();
-        await().until(() -> granted.node().featureLevel() == 4);
+        await().until(() -> granted.node().status().orElseThrow().features().level() == 4);
     }
 
     @Test

@@ -163,7 +163,6 @@ class JobDaylightSavingTests {
 
     private void begin(String start) {
         cluster = new SimulatedCluster(start, Duration.ofSeconds(10));
-        cluster.featureLevel = 3;
     }
 
     private void beginOutageInMarch(DaylightSaving rule) {

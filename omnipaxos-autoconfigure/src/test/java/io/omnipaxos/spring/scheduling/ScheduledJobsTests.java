@@ -188,16 +188,6 @@ class ScheduledJobsTests {
     }
 
     @Test
-    void aJobDoesNotRaiseTheFeatureLevel() {
-        start(Billing.class, "--omnipaxos.feature-level=1");
-
-        JobStatus job = awaitJob("job.close", status -> status.lastRun() != null);
-
-        assertThat(job.recorded()).isFalse();
-        assertThat(work().runs().get(0).scheduledTime().getNano()).isZero();
-    }
-
-    @Test
     void aTaskCanStillBeRunDirectlyAndCancelled() {
         start(Rare.class);
         eventually().until(context.getBean(Leadership.class)::isLeader);

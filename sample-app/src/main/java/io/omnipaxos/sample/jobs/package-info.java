@@ -1,6 +1,5 @@
 /**
- * The callbacks, the leader task and the named jobs of the demo, and the runs that its page shows. Only the demo's nodes enable them:
- * a name raises the cluster's feature level, which excludes nodes of earlier releases.
+ * The callbacks, the leader task and the named jobs of the demo, and the runs that its page shows. Only the demo's nodes enable them.
  */
 @NullMarked
 package io.omnipaxos.sample.jobs;

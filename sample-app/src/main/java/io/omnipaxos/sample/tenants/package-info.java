@@ -1,6 +1,5 @@
 /**
- * One export job for each tenant, and a seed that runs once. The demo's nodes enable them with {@code sample.tenants}. They raise
- * the cluster's feature level, which excludes nodes of earlier releases.
+ * One export job for each tenant, and a seed that runs once. The demo's nodes enable them with {@code sample.tenants}.
  */
 @NullMarked
 package io.omnipaxos.sample.tenants;

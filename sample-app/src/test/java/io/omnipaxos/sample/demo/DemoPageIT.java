@@ -58,7 +58,7 @@ class DemoPageIT {
                     .atMost(PATIENCE)
                     .until(() -> browser.evaluate(JOBS_ON_HOLDERS).equals("5"));
             String killed = awaitLeader(browser, "");
-            // A run before a new cluster has its feature level is not recorded, so the survivors could not show it.
+
             await("a recorded settlement")
                     .atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(lastSettlers(demo)).containsExactly(killed, killed, killed));

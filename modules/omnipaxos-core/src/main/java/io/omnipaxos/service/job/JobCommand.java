@@ -104,10 +104,10 @@ public sealed interface JobCommand {
     /** An operator asks for one run. */
     record RequestRun(long now) implements JobCommand {}
 
-    /** An operator asks to run a failed or passed time. Requires feature level 3. */
+    /** An operator asks to run a failed or passed time. */
     record RequestRerun(long time) implements JobCommand {}
 
-    /** An operator asks to stop these runs. Accepted if one of them is still in progress. Requires feature level 3. */
+    /** An operator asks to stop these runs. Accepted if one of them is still in progress. */
     record Cancel(List<Turn> runs) implements JobCommand {}
 
     /** Deletes the record, unless a leader has declared the job since {@code lastSeen}. */

@@ -2,7 +2,6 @@ package io.omnipaxos.service.session;
 
 import static io.omnipaxos.internal.service.DataWriter.writeLongs;
 
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.internal.service.DataWriter;
 import io.omnipaxos.service.session.SessionCommand.Candidacy;
 import io.omnipaxos.service.session.SessionCommand.Close;
@@ -36,14 +35,6 @@ final class SessionCodec {
     private static final int RECORD_LOCK = 7;
 
     private SessionCodec() {}
-
-    static int requiredLevel(byte[] payload) {
-        return switch (payload.length > 0 ? payload[0] : 0) {
-            case RECORD_LOCK -> Services.LOCK_SLOTS_LEVEL;
-            case REVOKE_LOCK -> Services.OPERATIONS_LEVEL;
-            default -> Services.SERVICES_LEVEL;
-        };
-    }
 
     static byte[] encode(SessionCommand command) {
         return DataWriter.bytes(out -> write(command, out));

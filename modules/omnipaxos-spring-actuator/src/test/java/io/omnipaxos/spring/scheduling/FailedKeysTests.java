@@ -160,11 +160,10 @@ class FailedKeysTests {
     }
 
     @Test
-    void onlyAKeyedJobAtTheThirdLevelIsRerun() {
-        keys.cluster.featureLevel = 2;
+    void onlyAKeyedJobIsRerun() {
+
         Node node = failing(1, key -> "down");
 
-        assertThatThrownBy(node.jobs.rerunKeys(JOB)::join).hasMessageContaining("feature level 3");
         assertThatThrownBy(node.jobs.rerunKeys(JOB + "/t0")::join).hasCauseInstanceOf(IllegalArgumentException.class);
     }
 

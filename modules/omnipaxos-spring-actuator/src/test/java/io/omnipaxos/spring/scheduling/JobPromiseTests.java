@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.json.JsonMapper;
@@ -97,10 +96,6 @@ class JobPromiseTests {
                         "no leader for a short period",
                         Reason.NO_LEADER,
                         s -> s.start(SHORT_PERIOD).cluster.loseLeader()),
-                overdue("no leader at feature level 1", Reason.NO_LEADER, s -> {
-                    s.cluster.featureLevel = 1;
-                    s.start(MINUTELY).cluster.loseLeader();
-                }),
                 overdue(
                         "no leader after a crash in a run",
                         Reason.NO_LEADER,
@@ -140,10 +135,6 @@ class JobPromiseTests {
                         "busy scheduler and a short period",
                         Reason.SCHEDULER_BUSY,
                         s -> s.start(SHORT_PERIOD).leader.submit(s::hang)),
-                overdue("busy scheduler at feature level 1", Reason.SCHEDULER_BUSY, s -> {
-                    s.cluster.featureLevel = 1;
-                    s.start(DAILY).leader.submit(s::hang);
-                }),
                 overdue("scheduler shut down", Reason.SCHEDULER_REJECTS, s -> {
                     s.start(MINUTELY).leader.schedulerRejects = true;
                     s.leader.cancelTimers();
@@ -193,12 +184,6 @@ class JobPromiseTests {
                     s.start(DAILY).crash(s.leader);
                     s.cluster.pass("2m");
                     s.cluster.elect(s.node(DAILY));
-                }),
-                reported("missed at feature level 2", Reason.MISSED, "Missed", s -> {
-                    s.cluster.featureLevel = 2;
-                    s.start(DAILY).crash(s.leader);
-                    s.cluster.pass("2m");
-                    s.cluster.elect(DAILY.apply(s.cluster.node()));
                 }),
                 reported("missed by a leader that is never scraped", Reason.MISSED, "Missed", s -> {
                     s.start(DAILY).crash(s.leader);
@@ -256,15 +241,6 @@ class JobPromiseTests {
         return Stream.of(
                 quiet("on time", s -> s.start(node -> SHORT_PERIOD.apply(MINUTELY.apply(node)))),
                 quiet("a short period", s -> s.start(SHORT_PERIOD)),
-                quiet("a short period at feature level 2", s -> {
-                    s.cluster.featureLevel = 2;
-                    s.start(SHORT_PERIOD);
-                }),
-                quiet("a failover at feature level 1", s -> {
-                    s.cluster.featureLevel = 1;
-                    s.start(MINUTELY).cluster.pass("2m");
-                    s.cluster.elect(s.follower);
-                }),
                 quiet("a failover", s -> {
                     s.start(MINUTELY).crash(s.leader);
                     s.cluster.pass("50s");
@@ -437,11 +413,9 @@ class JobPromiseTests {
                 .containsExactly(hung, hung);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void timesThatAClockAheadHasMissedHideNothingOnceItIsCorrected(int featureLevel) {
+    @Test
+    void timesThatAClockAheadHasMissedHideNothingOnceItIsCorrected() {
         JobScenario scenario = new JobScenario();
-        scenario.cluster.featureLevel = featureLevel;
         SimulatedCluster cluster = scenario.start(MINUTELY).cluster;
         Instant correct = cluster.now;
         cluster.now = correct.plus(Duration.ofDays(365));

@@ -37,7 +37,6 @@ final class JobScenario {
     private long scraped;
 
     JobScenario() {
-        cluster.featureLevel = 3;
         cluster.afterTick = this::scrapeIfDue;
     }
 

@@ -206,7 +206,6 @@ class UnfinishedRunTests {
 
     @Test
     void aRunWithoutARecordIsWaitedForOnOtherNodesOnceItReports() {
-        cluster.featureLevel = 3;
         first = cluster.node().fixedDelay(Duration.ofSeconds(5));
         second = cluster.node().fixedDelay(Duration.ofSeconds(5));
         cluster.elect(first);
@@ -538,7 +537,6 @@ class UnfinishedRunTests {
     }
 
     private void start(boolean waits, boolean reruns) {
-        cluster.featureLevel = 3;
         first = node(waits, reruns);
         second = node(waits, reruns);
         third = node(waits, reruns);

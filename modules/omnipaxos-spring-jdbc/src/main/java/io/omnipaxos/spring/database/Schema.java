@@ -78,7 +78,7 @@ final class Schema {
                 ? "it lacks its primary key"
                 : String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
         return "Locks take turns in the log, because the table " + name + " cannot be used: " + Sentences.clause(reason)
-                + ". With it, and from feature level 4, locks on different keys do not wait for each other. Add classpath:"
+                + ". With it, locks on different keys do not wait for each other. Add classpath:"
                 + platform.lockScript() + " to your migrations, and grant SELECT, INSERT, UPDATE and DELETE";
     }
 

@@ -2,7 +2,6 @@ package io.omnipaxos.spring.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.service.job.JobRecord.Totals;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
@@ -43,9 +42,7 @@ class ExternalLockSimulationTests {
     private SimulatedNode first;
     private SimulatedNode second;
 
-    ExternalLockSimulationTests() {
-        cluster.featureLevel = Services.OPERATIONS_LEVEL;
-    }
+    ExternalLockSimulationTests() {}
 
     private void start(UnaryOperator<SimulatedNode> schedule) {
         first = schedule.apply(lock.node());
@@ -78,10 +75,8 @@ class ExternalLockSimulationTests {
         return node.jobs.find(SimulatedCluster.JOB).orElseThrow();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void theWinnerRecordsACronTimeWithTwoWritesAndNoOtherNodeRepeatsIt(int level) {
-        cluster.featureLevel = level;
+    @Test
+    void theWinnerRecordsACronTimeWithTwoWritesAndNoOtherNodeRepeatsIt() {
         start(node -> node.cron(MINUTELY));
         long before = cluster.appends;
         cluster.pass("2m");

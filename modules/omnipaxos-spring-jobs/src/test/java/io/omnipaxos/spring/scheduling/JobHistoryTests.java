@@ -19,7 +19,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,11 +35,6 @@ class JobHistoryTests {
 
     private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:30:00Z", Duration.ofSeconds(1));
     private final List<JobEvent> events = new ArrayList<>();
-
-    @BeforeEach
-    void raiseLevel() {
-        cluster.featureLevel = 3;
-    }
 
     @Test
     void anyNodeRerunsAMissedTimeOnceWithItsScheduledTime() {
@@ -93,18 +87,7 @@ class JobHistoryTests {
     }
 
     @Test
-    void belowLevel3ARerunAndACancellationNameTheFix() {
-        cluster.featureLevel = 2;
-        SimulatedNode leader = missThreeTimes();
-
-        assertRefused(leader.jobs.rerun(JOB, at("02:00")), IllegalStateException.class, "raise-feature-level");
-        assertRefused(leader.jobs.cancel(JOB), IllegalStateException.class, "raise-feature-level");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void missedTimesAndFailuresArePublishedOnceInTheCluster(int level) {
-        cluster.featureLevel = level;
+    void missedTimesAndFailuresArePublishedOnceInTheCluster() {
         SimulatedNode leader = missThreeTimes();
         node();
         leader.work = JobHistoryTests::fail;

@@ -28,13 +28,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reruns, cancellation, shared times, changes of the name and of the feature level together, in virtual time. */
+/** Reruns, cancellation, shared times and changes of the name together, in virtual time. */
 @SuppressWarnings("deprecation")
 @Tag("component")
 class JobSafetyTests {
@@ -42,11 +41,6 @@ class JobSafetyTests {
     private static final String MINUTELY = "0 * * * * *";
 
     private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:30Z", Duration.ofSeconds(1));
-
-    @BeforeEach
-    void raiseLevel() {
-        cluster.featureLevel = 3;
-    }
 
     @Test
     void aTimeThatAnotherScheduleHasRunIsNotAmongTheSkippedOnesAroundIt() {
@@ -169,7 +163,6 @@ class JobSafetyTests {
         private final Random random;
         private final List<String> expressions;
         private final boolean hasNames;
-        private final boolean hasFullHistory;
         private final boolean isStable;
         private final boolean hasRate;
         private final List<SimulatedNode> nodes = new ArrayList<>();
@@ -191,13 +184,12 @@ class JobSafetyTests {
             this.random = new Random(seed * 0x9E3779B97F4A7C15L);
             this.expressions = EXPRESSIONS.get(random.nextInt(EXPRESSIONS.size()));
             this.hasNames = random.nextBoolean();
-            this.hasFullHistory = random.nextInt(4) != 0;
+
             this.isStable = random.nextInt(4) != 0;
             this.hasRate = random.nextInt(4) == 0;
         }
 
         Map<String, Object> check() {
-            cluster.featureLevel = hasFullHistory ? 3 : 2;
             cluster.gracePeriod = Duration.ofSeconds(10);
             cluster.afterApply = this::remember;
             cluster.afterTick = () -> nodes.forEach(SimulatedNode::commitStalled);
@@ -246,7 +238,7 @@ class JobSafetyTests {
                     .filter(run -> !run.isRunning())
                     .forEach(run -> started.add(run.claim().scheduledAt()));
             long end = cluster.now.toEpochMilli() - 20_000;
-            for (String expression : hasFullHistory && isStable ? expressions : List.<String>of()) {
+            for (String expression : isStable ? expressions : List.<String>of()) {
                 CronTimes times = new CronTimes(expression, ZoneOffset.UTC, DaylightSaving.METHOD, SpringTimes.PARSER);
                 for (long next = times.after(begin + 1000); next < end; next = times.after(next)) {
                     long time = next;
@@ -354,7 +346,7 @@ class JobSafetyTests {
                 case 3 -> node.drain();
                 case 4 -> cluster.loseLeader();
                 case 5 -> cluster.assignName(null);
-                case 6 -> cluster.featureLevel = 3;
+
                 case 7, 8, 9, 10 -> lead(node);
                 default -> {}
             }

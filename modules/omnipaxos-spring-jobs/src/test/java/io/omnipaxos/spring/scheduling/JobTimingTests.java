@@ -55,15 +55,13 @@ class JobTimingTests {
     @BeforeEach
     void createCluster() {
         cluster = new SimulatedCluster("2027-01-01T00:00:30Z", Duration.ofSeconds(1));
-        cluster.featureLevel = 3;
     }
 
     // Shared times
 
     @ParameterizedTest
-    @CsvSource({"2, false", "2, true", "3, false", "3, true"})
-    void aSharedTimeStartsOnceAlthoughTheHistoryHasForgottenIt(int level, boolean overlaps) {
-        cluster.featureLevel = level;
+    @ValueSource(booleans = {false, true})
+    void aSharedTimeStartsOnceAlthoughTheHistoryHasForgottenIt(boolean overlaps) {
         start(node -> {
             node.overlaps = overlaps;
             return node.cron("* * * * * *").cron("*/10 * * * * *");
@@ -251,10 +249,8 @@ class JobTimingTests {
 
     // Switched off
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void timesOfAnExpressionThatIsSwitchedOffAreSkippedAndNotCaughtUp(int level) {
-        cluster.featureLevel = level;
+    @Test
+    void timesOfAnExpressionThatIsSwitchedOffAreSkippedAndNotCaughtUp() {
         first = cluster.node().options(JOB, true, false).cron(HOURLY);
         cluster.elect(first);
         cluster.pass("1s");
@@ -268,7 +264,7 @@ class JobTimingTests {
 
         assertThat(cluster.times()).containsExactly("03:00:00");
         assertThat(cluster.record().totals()).isEqualTo(new Totals(1, 0, 0, 2));
-        assertThat(passed()).isEqualTo(level == 2 ? List.of() : List.of("DISABLED 2 01:00:00-02:00:00"));
+        assertThat(passed()).isEqualTo(List.of("DISABLED 2 01:00:00-02:00:00"));
     }
 
     @Test
@@ -319,10 +315,8 @@ class JobTimingTests {
         assertThat(cluster.times()).containsExactly("00:02:00");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void anOutageIsMissedAlthoughANodeThatHasSwitchedTheJobOffReturnsFirst(int level) {
-        cluster.featureLevel = level;
+    @Test
+    void anOutageIsMissedAlthoughANodeThatHasSwitchedTheJobOffReturnsFirst() {
         cluster.assignName(cluster.node().named().cron(HOURLY));
         cluster.pass("1s");
         cluster.crash(cluster.holder);
@@ -567,10 +561,8 @@ class JobTimingTests {
         assertThat(output).containsOnlyOnce("continues after its token").contains("cancel-job");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void timesOfAPauseThatEndsDuringAFailoverAreSkipped(int level) {
-        cluster.featureLevel = level;
+    @Test
+    void timesOfAPauseThatEndsDuringAFailoverAreSkipped() {
         start(node -> node.cron(EVERY_FIVE_SECONDS));
         first.jobs.pause(JOB).join();
         cluster.pass("1s");
@@ -650,7 +642,6 @@ class JobTimingTests {
 
         Set<PassedTimes> check() {
             cluster = new SimulatedCluster("2027-01-01T00:00:00.500Z", Duration.ofMillis(500));
-            cluster.featureLevel = 3;
             cluster.gracePeriod = Duration.ofSeconds(20);
             long begin = cluster.now.getEpochSecond();
             nodes.add(withBoth(cluster.node()));

@@ -47,7 +47,6 @@ class KeyedJobFaultTests {
 
     private void runWithFaults(long seed) {
         random = new Random(seed);
-        keys.cluster.featureLevel = seed % 4 == 0 ? 2 : 3;
         IntStream.range(0, STABLE_KEYS).forEach(i -> keys.put(JobKey.cron("stable" + i, "*/10 * * * * *", UTC)));
         faulty = false;
         IntStream.range(0, 3).forEach(i -> start().process.clockOffset = Duration.ZERO);

@@ -544,22 +544,6 @@ class KeyedJobSimulationTests {
     }
 
     @Test
-    void belowFeatureLevelTwoNothingRunsAndTheJobSaysWhy() {
-        keys.cluster.featureLevel = 1;
-        keys.put(JobKey.at("a", at("00:01")));
-        Node node = keys.node();
-        keys.pass("40s");
-        assertThat(keys.cluster.appends).isZero();
-        assertThat(node.declared).isEmpty();
-        assertThat(node.summary().listingError()).contains("raise-feature-level");
-
-        keys.cluster.featureLevel = 2;
-        keys.pass("10s");
-        assertThat(keys.times("a")).hasSize(1);
-        assertThat(node.summary().listingError()).isNull();
-    }
-
-    @Test
     void idleKeysWriteNothingAndExpireOnlyWithTheirJob() {
         KeyedCluster slow = new KeyedCluster(Duration.ofMinutes(10));
         slow.options = slow.options.refreshInterval(Duration.ofHours(1));

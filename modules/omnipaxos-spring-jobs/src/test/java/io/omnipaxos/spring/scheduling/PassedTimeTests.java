@@ -10,7 +10,6 @@ import io.omnipaxos.service.job.RunRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,11 +22,6 @@ class PassedTimeTests {
     private static final String EVERY_TEN_SECONDS = "*/10 * * * * *";
 
     private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:01Z", Duration.ofMillis(500));
-
-    @BeforeEach
-    void useFeatureLevelThree() {
-        cluster.featureLevel = 3;
-    }
 
     @Test
     void withdrawnCallsRunOnTheSuccessorWithoutTheTimesThatWereSkippedBehindThem() {

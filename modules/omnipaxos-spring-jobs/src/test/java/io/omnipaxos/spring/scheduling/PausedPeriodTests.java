@@ -13,7 +13,6 @@ class PausedPeriodTests {
     @Test
     void periodsOfAPauseAreNotMissedIfItEndsWithoutALeader() {
         SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:00Z", Duration.ofSeconds(1));
-        cluster.featureLevel = 3;
         SimulatedNode node = cluster.node().fixedRate(Duration.ofSeconds(10), Duration.ZERO);
         cluster.elect(node);
         cluster.pass("3s");

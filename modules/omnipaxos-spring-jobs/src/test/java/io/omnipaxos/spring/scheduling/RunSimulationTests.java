@@ -36,7 +36,6 @@ class RunSimulationTests {
 
     @BeforeEach
     void createNode() {
-        cluster.featureLevel = 3;
         node = cluster.node();
     }
 
@@ -128,11 +127,9 @@ class RunSimulationTests {
         assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.FAILED);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void theFirstRunWithoutARecordHappensWhenThisNodeBecomesTheFirstLeader(int featureLevel) {
-        cluster.featureLevel = featureLevel;
-        node.fixedRate(Duration.ofSeconds(featureLevel == 1 ? 3600 : 9), Duration.ZERO);
+    @Test
+    void theFirstRunWithoutARecordHappensWhenThisNodeBecomesTheFirstLeader() {
+        node.fixedRate(Duration.ofSeconds(9), Duration.ZERO);
         cluster.pass("3s");
 
         cluster.elect(node);

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
+import io.omnipaxos.apply.Services;
 import io.omnipaxos.internal.service.FeatureLevelAware;
 import io.omnipaxos.internal.service.LeaderTokenAware;
 import io.omnipaxos.leadership.Admission;
@@ -31,7 +32,6 @@ final class SimulatedCluster {
 
     final Duration tick;
     Duration gracePeriod = Duration.ofMinutes(1);
-    int featureLevel = 2;
     Instant now;
     long appends;
     SimulatedNode leader;
@@ -162,7 +162,7 @@ final class SimulatedCluster {
 
     byte[] apply(byte[] command) {
         appends++;
-        ((FeatureLevelAware) machine).setFeatureLevel(featureLevel);
+        ((FeatureLevelAware) machine).setFeatureLevel(Services.OPERATIONS_LEVEL);
         byte[] result = machine.apply(++index, new Command(new ProposalId(1, 1, index), index, 0, command));
         afterApply.run();
         return result;

@@ -10,7 +10,6 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,11 +18,6 @@ import org.junit.jupiter.api.Test;
 class SlowLogJobTests {
 
     private final SimulatedCluster cluster = new SimulatedCluster("2027-01-01T00:00:00Z", Duration.ofMillis(250));
-
-    @BeforeEach
-    void useFeatureLevelThree() {
-        cluster.featureLevel = 3;
-    }
 
     @Test
     void aJobKeepsRunningAlthoughEachWriteOutlastsItsInterval() {

@@ -28,9 +28,9 @@ public final class JobReport {
 
     /**
      * @param confirmed the delay that {@link JobWatch} has reported
-     * @param counted a missed time that the record lacks
+     *
      */
-    static JobStatus of(Job job, Assessment assessment, @Nullable JobProblem confirmed, @Nullable PassedTimes counted) {
+    static JobStatus of(Job job, Assessment assessment, @Nullable JobProblem confirmed) {
         boolean isDelayed = assessment.delay() != null && confirmed != null;
         String leadership = job.scope().leadershipName();
         return status(
@@ -40,10 +40,7 @@ public final class JobReport {
                 isDelayed
                         ? Problems.at(Objects.requireNonNull(confirmed), assessment.now())
                         : lastTime(
-                                assessment.runs(),
-                                counted == null ? assessment.record().passedTimes() : List.of(counted),
-                                Kind.of(job),
-                                assessment.now()));
+                                assessment.runs(), assessment.record().passedTimes(), Kind.of(job), assessment.now()));
     }
 
     /** Returns the problem of a job or key that only other nodes declare, as far as its record shows it. */

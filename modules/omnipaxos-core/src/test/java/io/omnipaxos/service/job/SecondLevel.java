@@ -5,7 +5,7 @@ import io.omnipaxos.service.job.JobCommand.Finish;
 import io.omnipaxos.service.job.JobCommand.Start;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 
-/** Reduces commands to what feature level 2 can record, so that a job never raises the level. */
+/** Gives commands the form in which a stored log of feature level 2 has them. */
 final class SecondLevel {
 
     private SecondLevel() {}
