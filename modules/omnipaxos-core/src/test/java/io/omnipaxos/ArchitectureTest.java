@@ -69,7 +69,6 @@ class ArchitectureTest {
             Set.of("internal.embedded", "internal.database"),
             Set.of("service", "memorylog"),
             Set.of("coordination"),
-            Set.of("simulation"),
             Set.of(""));
 
     private static final Set<String> PURE = Set.of(
@@ -180,7 +179,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule leaderships_share_one_life_cycle = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT + ".internal.tenure", ROOT + ".admission", ROOT + ".simulation")
+            .resideOutsideOfPackages(ROOT + ".internal.tenure", ROOT + ".admission")
             .should()
             .accessTargetWhere(describe(
                     "drains, interrupts or notifies",

@@ -50,6 +50,7 @@ class BundleTests {
             "omnipaxos-autoconfigure",
             "omnipaxos-core",
             "omnipaxos-protocol",
+            "omnipaxos-simulator",
             "omnipaxos-spring",
             "omnipaxos-spring-actuator",
             "omnipaxos-spring-adapters",

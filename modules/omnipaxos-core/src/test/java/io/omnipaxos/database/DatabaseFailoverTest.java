@@ -3,9 +3,9 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.QuietNodes;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.node.NodeEvent;
-import io.omnipaxos.simulation.QuietNodes;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -3,12 +3,12 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.QuietNodes;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.lock.FencedLock;
-import io.omnipaxos.simulation.QuietNodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

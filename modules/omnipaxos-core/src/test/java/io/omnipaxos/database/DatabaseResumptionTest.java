@@ -3,6 +3,7 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.QuietNodes;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
@@ -11,7 +12,6 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.lock.FencedLock;
-import io.omnipaxos.simulation.QuietNodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -4,12 +4,12 @@ import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.omnipaxos.QuietNodes;
 import io.omnipaxos.Share;
 import io.omnipaxos.apply.Journal;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.leadership.Admission;
-import io.omnipaxos.simulation.QuietNodes;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.omnipaxos.database;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.omnipaxos.QuietNodes;
 import io.omnipaxos.Share;
-import io.omnipaxos.simulation.QuietNodes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

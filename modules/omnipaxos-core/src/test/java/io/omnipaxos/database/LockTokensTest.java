@@ -4,12 +4,12 @@ import static io.omnipaxos.database.DatabaseLocksTest.granted;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.QuietNodes;
 import io.omnipaxos.coordination.LockStatus;
 import io.omnipaxos.coordination.VisibleTokens;
 import io.omnipaxos.internal.grant.GrantedLock;
 import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.lock.FencedLock;
-import io.omnipaxos.simulation.QuietNodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

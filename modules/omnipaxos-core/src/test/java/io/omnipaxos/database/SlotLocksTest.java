@@ -3,6 +3,7 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.QuietNodes;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.coordination.LockRelease;
 import io.omnipaxos.coordination.LockStatus;
@@ -11,7 +12,6 @@ import io.omnipaxos.internal.grant.GrantedLock;
 import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.internal.slots.SlotChange;
 import io.omnipaxos.lock.FencedLock;
-import io.omnipaxos.simulation.QuietNodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.omnipaxos.database;
 import static io.omnipaxos.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.QuietNodes;
 import io.omnipaxos.database.SimulatedCluster.Instance;
-import io.omnipaxos.simulation.QuietNodes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
