@@ -59,7 +59,7 @@ class ArchitectureTest {
             Set.of("election", "lease", "replication"),
             Set.of("replica"),
             Set.of("storage", "transport", "statemachine", "leadership"),
-            Set.of("internal.token", "internal.keys", "internal.service", "internal.slots"),
+            Set.of("internal.keys", "internal.service", "internal.slots"),
             Set.of("internal.tenure.work"),
             Set.of("apply", "admission", "lock"),
             Set.of("database"),

@@ -264,7 +264,7 @@ class ShedLockAdoptionTests {
         long token = status("export").runs().get(0).id().token();
 
         node.get(Coordinator.class).revoke(status("export").leadership(), "a test");
-        patiently().until(() -> node.get(Coordinator.class).hasEnded(token));
+        patiently().until(() -> node.get(Coordinator.class).tokens().hasEnded(token));
         jobs.finish().countDown();
 
         patiently().until(() -> ended("export").stream().anyMatch(run -> run.outcome() == Outcome.SUCCEEDED));

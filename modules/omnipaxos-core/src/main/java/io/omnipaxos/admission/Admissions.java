@@ -7,7 +7,6 @@ import io.omnipaxos.internal.tenure.work.AdmittedWork;
 import io.omnipaxos.internal.tenure.work.StopListener;
 import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.internal.tenure.work.WorkUnits;
-import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.NotLeaderException;
@@ -54,10 +53,10 @@ public final class Admissions {
         this(clock, refusal, WorkOwner.NONE);
     }
 
-    public Admissions(LeaseClock clock, Supplier<NotLeaderException> refusal, TokenRenewal renewal) {
+    public Admissions(LeaseClock clock, Supplier<NotLeaderException> refusal, WorkOwner owner) {
         this.clock = clock;
         this.refusal = refusal;
-        this.owner = renewal instanceof WorkOwner given ? given : renewal::renew;
+        this.owner = owner;
         this.key = owner.attach(running);
     }
 
@@ -111,12 +110,7 @@ public final class Admissions {
         return present != null && present.holdsAt(clock.now()) ? present : null;
     }
 
-    /**
-     * The calling thread is told that this leadership does not lead. If it works for it, it will usually return early.
-     *
-     * @deprecated Only for the library: it affects the recorded outcome of a run.
-     */
-    @Deprecated(since = "0.6.0")
+    /** The calling thread is told that this leadership does not lead. If it works for it, it will usually return early. */
     public void noteDenial() {
         if (bound() != null) {
             WorkContext.current().values(StopListener.class).forEach(StopListener::toldToStop);

@@ -24,12 +24,7 @@ public final class Nesting {
         return push(binding, null);
     }
 
-    /**
-     * As {@link #enter(Object)}, for the binding of a lock.
-     *
-     * @deprecated Only for the library. Applications use {@code FencedLock.bind()}.
-     */
-    @Deprecated(since = "0.6.0")
+    /** As {@link #enter(Object)}, for the binding of a lock. */
     public static Admission.Scope enterLock(Object binding, String key) {
         return push(binding, key);
     }

@@ -1,8 +1,9 @@
 package io.omnipaxos.coordination;
 
-import io.omnipaxos.internal.concurrent.ResumeWatch;
 import io.omnipaxos.internal.concurrent.SerialExecutor;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
+import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;
@@ -31,27 +32,31 @@ final class Attachment implements SerialExecutor {
     final SessionLog log;
     final NodeSettings node;
     final Host host;
+    final NodeDirectory directory;
+    final NodeOptions options;
 
     private final Object monitor;
     private volatile @Nullable ScheduledExecutorService thread;
     private volatile @Nullable ExecutorService pool;
     private boolean closed;
 
-    Attachment(SessionLog log, NodeSettings node, Host host, Object monitor) {
+    Attachment(SessionLog log, NodeSettings node, NodeEnvironment environment, Object monitor) {
         this.log = log;
         this.node = node;
-        this.host = host;
+        this.host = environment.host();
+        this.directory = environment.directory();
+        this.options = environment.options();
         this.monitor = monitor;
     }
 
     /** Returns how messages refer to a node. */
     String label(long pid) {
-        return NodeDirectory.of(host).label(pid);
+        return directory.label(pid);
     }
 
     /** Returns whether a failure may only be due to a freeze of this process, so that another attempt is worthwhile. */
     boolean isResuming() {
-        return log instanceof ResumeWatch.Source source && source.isResuming();
+        return log.isResuming();
     }
 
     long wallMillis() {

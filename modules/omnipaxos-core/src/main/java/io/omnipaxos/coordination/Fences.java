@@ -43,7 +43,6 @@ final class Fences {
     }
 
     /** @param assignment is asked before each command, and returns the number under which the log knows the grant */
-    @SuppressWarnings("deprecation")
     private Admission.Scope bind(Fence fence, @Nullable LockClaim lock, LongSupplier assignment) {
         Bound bound = new Bound(this, fence, lock, assignment, new AtomicBoolean());
         Admission.Scope scope =

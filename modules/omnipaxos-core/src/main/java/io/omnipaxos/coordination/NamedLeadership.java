@@ -3,7 +3,6 @@ package io.omnipaxos.coordination;
 import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
-import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.tenure.Grantor;
 import io.omnipaxos.internal.tenure.LeadershipContext;
@@ -159,7 +158,7 @@ final class NamedLeadership implements Grantor {
                 task -> attachment.pool().execute(task),
                 internal ? UNOBSERVED : attachment.log.observer(),
                 (kind, event) -> {},
-                NodeDirectory.of(attachment.host),
+                attachment.directory,
                 names.candidacies::isStopping));
     }
 

@@ -256,12 +256,9 @@ final class Names {
         return all().noneMatch(leadership -> leadership.isHeld() || leadership.hasWork());
     }
 
-    @SuppressWarnings("deprecation")
     void attach(Attachment started) {
         attachment = started;
-        eligibility = started.log instanceof Eligibility.Provider node
-                ? node.eligibility()
-                : new Eligibility(NodeDirectory.NONE);
+        eligibility = started.log.eligibility();
         eligibility.watchDisk(started.log::hasSlowDisk);
         candidacies.attach(started);
         scheduled = false;

@@ -62,7 +62,7 @@ final class SessionKeeper {
         this.attachment = attachment;
         this.table = table;
         this.listener = listener;
-        NodeOptions options = NodeOptions.of(attachment.host).withSession(settings.sessionDuration());
+        NodeOptions options = attachment.options.withSession(settings.sessionDuration());
         Duration configured = Duration.ofNanos(options.timings(attachment.node).session());
         this.timings = options.withSession(attachment.log.duration(configured)).timings(attachment.node);
     }

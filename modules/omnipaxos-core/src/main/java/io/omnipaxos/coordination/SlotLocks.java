@@ -85,7 +85,6 @@ final class SlotLocks {
         this.coordinator = coordinator;
     }
 
-    @SuppressWarnings("deprecation")
     void attach(Attachment started) {
         attachment = started;
         port = started.log.slots();

@@ -60,12 +60,7 @@ public interface LogTables extends AutoCloseable {
     /** Deletes the snapshots before the log start. */
     void deleteCompactedSnapshots();
 
-    /**
-     * Returns the lock slots, or null if their table cannot be used. Always returns the same.
-     *
-     * @deprecated Only for the library: it returns an internal type, which can change in any release.
-     */
-    @Deprecated(since = "0.6.0")
+    /** Returns the lock slots, or null if their table cannot be used. Always returns the same. */
     default @Nullable SlotTable<Poll> slots() {
         return null;
     }

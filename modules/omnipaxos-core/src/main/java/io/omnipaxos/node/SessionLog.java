@@ -2,7 +2,9 @@ package io.omnipaxos.node;
 
 import io.omnipaxos.apply.Session;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.slots.Slots;
+import io.omnipaxos.internal.tenure.Eligibility;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -27,13 +29,18 @@ public interface SessionLog {
         return true;
     }
 
-    /**
-     * Returns whether this process writes much more slowly than the others, so that it holds names only as a last resort.
-     *
-     * @deprecated Only for the library, which uses it to place names.
-     */
-    @Deprecated(since = "0.6.0")
+    /** Returns whether this process writes much more slowly than the others, so that it holds names only as a last resort. */
     default boolean hasSlowDisk() {
+        return false;
+    }
+
+    /** Returns what decides whether this process is the last choice for a name. */
+    default Eligibility eligibility() {
+        return new Eligibility(NodeDirectory.NONE);
+    }
+
+    /** Returns whether this process has just been frozen, so that a failure is worth another attempt. */
+    default boolean isResuming() {
         return false;
     }
 
@@ -66,12 +73,7 @@ public interface SessionLog {
     /** Asks a {@linkplain #isPolled polled} log to look for new commands now, unless it has done so within this time. */
     default void poll(long maxAgeNanos) {}
 
-    /**
-     * Returns the slots in which this log's processes can hold locks without a command, or null.
-     *
-     * @deprecated Only for the library: it returns an internal type, which can change in any release.
-     */
-    @Deprecated(since = "0.6.0")
+    /** Returns the slots in which this log's processes can hold locks without a command, or null. */
     default @Nullable Slots slots() {
         return null;
     }

@@ -3,6 +3,7 @@ package io.omnipaxos.node;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.apply.SessionState;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -15,16 +16,11 @@ public interface SessionService extends Service {
     @Override
     SessionState start();
 
-    /**
-     * Called before a node starts, with whether its log will have {@linkplain SessionLog#slots slots}.
-     *
-     * @deprecated Only for the library, which detects the lock table at startup.
-     */
-    @Deprecated(since = "0.6.0")
+    /** Called before a node starts, with whether its log will have {@linkplain SessionLog#slots slots}. */
     default void setLockSlots(boolean available) {}
 
     /** Called when the log has started. */
-    void attach(SessionLog log, NodeSettings settings, Host host);
+    void attach(SessionLog log, NodeSettings settings, NodeEnvironment environment);
 
     /** Makes this process a candidate for its names. */
     void stand();

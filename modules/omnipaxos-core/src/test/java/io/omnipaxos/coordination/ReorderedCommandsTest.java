@@ -7,6 +7,7 @@ import io.omnipaxos.apply.SessionState;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
@@ -66,7 +67,10 @@ class ReorderedCommandsTest {
                 confirmed.accept(new Lease(Ballot.NONE, session.id(), host.now(), session.durationNanos()));
             }
         };
-        coordinator.attach(log, NodeSettings.defaults("test", 1, ClusterConfiguration.majority(1, List.of(1L))), host);
+        coordinator.attach(
+                log,
+                NodeSettings.defaults("test", 1, ClusterConfiguration.majority(1, List.of(1L))),
+                NodeEnvironment.of(host));
     }
 
     @AfterEach

@@ -9,6 +9,7 @@ import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
@@ -62,7 +63,14 @@ class DatabaseLogTest extends SessionLogContract {
                         .drainTimeout(Duration.ZERO)
                         .build();
         OmniPaxosNode node = OmniPaxosNode.onDatabase(
-                settings, tables, null, new Random(pid), LeadershipListener.NONE, List.of(), Host.machine(), services);
+                settings,
+                tables,
+                null,
+                new Random(pid),
+                LeadershipListener.NONE,
+                List.of(),
+                NodeEnvironment.of(Host.machine()),
+                services);
         node.start();
         node.stand();
         return node;

@@ -10,7 +10,7 @@ import io.omnipaxos.database.SimulatedCluster.Instance;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.directory.NodeInfo;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
-import io.omnipaxos.internal.runtime.NamedHost;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.internal.tenure.Eligibility;
 import java.time.Instant;
@@ -115,7 +115,7 @@ class DatabaseProfilesTest {
             NodeDirectory directory = new NodeDirectory(
                     pid, name, "1.0", millis() + skewMillis, () -> millis() + skewMillis, this::millis);
             directories.add(directory);
-            return new NamedHost(computer, directory, NodeOptions.NONE);
+            return new NodeEnvironment(computer, directory, NodeOptions.NONE);
         };
         return cluster.start(0);
     }

@@ -4,6 +4,7 @@ import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.coordination.SessionClient;
 import io.omnipaxos.coordination.SessionWorkload;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.internal.slots.SlotTable;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
@@ -66,7 +67,7 @@ final class SimulatedCluster {
     boolean hasLockTable;
 
     Function<StateMachine, Services> services = Services::of;
-    BiFunction<Long, Host, Host> hosts = (pid, computer) -> computer;
+    BiFunction<Long, Host, NodeEnvironment> hosts = (pid, computer) -> NodeEnvironment.of(computer);
 
     /** False once the database has lost data, which is outside the guarantees. */
     boolean guaranteed = true;

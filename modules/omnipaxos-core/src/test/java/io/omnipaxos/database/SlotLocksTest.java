@@ -189,7 +189,6 @@ class SlotLocksTest extends DatabaseLocksTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void requestThatGivesWayIsNotTakenForTheHolder() {
         start(3);
         Coordinator operator = coordinators.get(2);
@@ -205,7 +204,7 @@ class SlotLocksTest extends DatabaseLocksTest {
         cluster.tables.lockedSlots.add(number);
         cluster.time.pass(SECOND);
 
-        assertThat(coordinators.get(0).hasLockEnded("key", GrantedLock.tokenOf(held)))
+        assertThat(coordinators.get(0).tokens().hasLockEnded("key", GrantedLock.tokenOf(held)))
                 .isFalse();
         assertThat(operator.listLocks("key", "", 1))
                 .extracting(LockStatus::token)
@@ -399,7 +398,8 @@ class SlotLocksTest extends DatabaseLocksTest {
         Future<?> unused = acquire(0, "in the log", Duration.ZERO, inSeconds(1));
         cluster.time.pass(0);
 
-        assertThat(coordinators.get(0).hasEnded(GrantedLock.tokenOf(held))).isFalse();
+        assertThat(coordinators.get(0).tokens().hasEnded(GrantedLock.tokenOf(held)))
+                .isFalse();
     }
 
     private CompletableFuture<Optional<FencedLock>> acquire(

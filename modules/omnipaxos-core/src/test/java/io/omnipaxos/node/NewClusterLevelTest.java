@@ -6,6 +6,7 @@ import io.omnipaxos.apply.Journal;
 import io.omnipaxos.apply.Service;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.internal.service.FeatureLevelAware;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
@@ -44,7 +45,7 @@ class NewClusterLevelTest {
                 new InMemoryNetwork().transportOf(1),
                 listener,
                 List.of(),
-                Host.machine(),
+                NodeEnvironment.of(Host.machine()),
                 ElectionAlgorithm.BALLOT,
                 new Services(new Journal(1, 1), List.of(new SlowToRise()), null))) {
             node.start();

@@ -7,6 +7,7 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.coordination.CoordinationSettings;
 import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.database.MemoryTables;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.statemachine.StateMachine;
@@ -37,7 +38,7 @@ class NodeLastResortTest implements LeadershipListener {
             assertThat(node.handOver().get()).isTrue();
             assertThat(List.of(callbacks.take(), callbacks.take())).containsExactly("revoked", "ended");
 
-            node.standWithoutNames();
+            node.standAsLastResort(() -> true);
             while (node.leadership().leaseRemaining().isEmpty()) {
                 assertThat(Thread.currentThread().isInterrupted())
                         .as("timed out")
@@ -63,14 +64,21 @@ class NodeLastResortTest implements LeadershipListener {
                 null);
         return database
                 ? OmniPaxosNode.onDatabase(
-                        settings, new MemoryTables(), null, new Random(1), this, List.of(), Host.machine(), services)
+                        settings,
+                        new MemoryTables(),
+                        null,
+                        new Random(1),
+                        this,
+                        List.of(),
+                        NodeEnvironment.of(Host.machine()),
+                        services)
                 : new OmniPaxosNode(
                         settings,
                         MemoryStorage::new,
                         new InMemoryNetwork().transportOf(1),
                         this,
                         List.of(),
-                        Host.machine(),
+                        NodeEnvironment.of(Host.machine()),
                         ElectionAlgorithm.BALLOT,
                         services);
     }

@@ -9,6 +9,7 @@ import io.omnipaxos.database.LogTables;
 import io.omnipaxos.database.MemoryTables;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.fixtures.LeadershipContract;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.statemachine.StateMachine;
@@ -117,14 +118,21 @@ class NodeLeadershipsTest {
             Services services = new Services(StateMachine.NONE, List.of(coordinator), null);
             OmniPaxosNode node = database
                     ? OmniPaxosNode.onDatabase(
-                            settings, connection(), null, new Random(pid), listener, observers, host, services)
+                            settings,
+                            connection(),
+                            null,
+                            new Random(pid),
+                            listener,
+                            observers,
+                            NodeEnvironment.of(host),
+                            services)
                     : new OmniPaxosNode(
                             settings,
                             MemoryStorage::new,
                             network.transportOf(pid),
                             listener,
                             observers,
-                            host,
+                            NodeEnvironment.of(host),
                             ElectionAlgorithm.BALLOT,
                             services);
             nodes.add(node);

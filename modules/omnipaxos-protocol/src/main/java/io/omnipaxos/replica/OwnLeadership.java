@@ -3,39 +3,27 @@ package io.omnipaxos.replica;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.effect.Notice;
-import io.omnipaxos.election.Election;
 import io.omnipaxos.log.StopSign;
 import io.omnipaxos.message.LeaseMessage.HeartbeatAnswer;
-import io.omnipaxos.message.LeaseMessage.LeaderHeartbeat;
 import io.omnipaxos.message.LeaseMessage.Released;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node does while it leads, beside replication: heartbeats, the lease, and giving leadership up in order.
+ * The life of this node's leadership: its beginning, its lease, and an orderly end. {@link Heartbeats} renews the lease, and
+ * {@link Successors} chooses who takes over.
  */
 final class OwnLeadership {
 
     /** In election timeouts: how long a missing promise, or a follower that promised another, is borne. */
     private static final int PATIENCE = 4;
 
-    /** Heartbeats in a lease where ticks come late, as each waits for a busy disk: then any input sends one. */
-    private static final int LATE_HEARTBEATS = 4;
-
     private final Parts parts;
     private final Supplier<@Nullable StopSign> stopSigns;
-    /** Who said last that it would take over. */
-    private final Set<Long> standing = new TreeSet<>();
-    /** When each node answered a heartbeat last, be it with a refusal. */
-    private final Map<Long, Long> heardAtNanos = new TreeMap<>();
 
     private final NodeHealth health;
+    private final Heartbeats heartbeats;
+    private final Successors successors;
 
     private @Nullable LeadershipState present;
     private Input.@Nullable Release requestedRelease;
@@ -43,12 +31,6 @@ final class OwnLeadership {
     private long beganAtTick;
     private long standsAgainAtTick;
     private @Nullable Ballot standsAgainAbove;
-    /** When the last round of heartbeats to all followers began. */
-    private long intervalBeganNanos;
-    /** What the election thought of this leader when it sent the last heartbeat. */
-    private boolean saidHappy;
-    /** When that changed last between two heartbeats. */
-    private long changedAtTick = -1;
 
     private long refusedSinceTick;
 
@@ -60,6 +42,8 @@ final class OwnLeadership {
         this.parts = parts;
         this.stopSigns = stopSigns;
         this.health = new NodeHealth(parts, patienceTicks());
+        this.heartbeats = new Heartbeats(parts, this::isAble);
+        this.successors = new Successors(parts);
     }
 
     NodeHealth health() {
@@ -99,12 +83,12 @@ final class OwnLeadership {
 
     /** Whether a follower accepts what this node appends, and grants it the lease now. */
     boolean isInStep(long pid) {
-        return present != null && isReachable(present, pid);
+        return present != null && successors.isInStep(present, pid);
     }
 
     /** Whether a follower that {@linkplain #isInStep is in step} would take over as well. */
     boolean isReadyToLead(long pid) {
-        return isInStep(pid) && standing.contains(pid);
+        return present != null && successors.isReady(present, pid);
     }
 
     /** Begins to end running work before this configuration ends. */
@@ -176,7 +160,7 @@ final class OwnLeadership {
             letOthersGoFirst();
         }
         if (present != null && asksForGrants(present)) {
-            askForGrants(present);
+            heartbeats.tick(present);
         }
     }
 
@@ -190,33 +174,6 @@ final class OwnLeadership {
                 yieldToSuccessor();
             }
         }
-    }
-
-    /**
-     * Every second follower is asked half an interval after the others, so that no quorum can do without one that has heard
-     * of this leader just now: the lease reaches further, and longer pauses cost nothing.
-     */
-    private void askForGrants(LeadershipState current) {
-        int interval = parts.settings().heartbeatTicks();
-        int phase = (int) (parts.ticks() % interval);
-        boolean followed = true;
-        if (phase == 0) {
-            intervalBeganNanos = parts.nowNanos();
-            followed = current.contact().ask(current.held().round() + 1, parts.nowNanos());
-        }
-        List<Long> peers = parts.peers();
-        List<Long> asked = IntStream.range(0, peers.size())
-                .filter(index -> index % 2 * (interval / 2) == phase)
-                .mapToObj(peers::get)
-                .toList();
-        if (phase == 0 || !asked.isEmpty()) {
-            sendHeartbeat(current, followed ? asked : peers, followed);
-        }
-    }
-
-    private void askEverybody(LeadershipState current) {
-        intervalBeganNanos = parts.nowNanos();
-        sendHeartbeat(current, parts.peers(), true);
     }
 
     /**
@@ -244,23 +201,15 @@ final class OwnLeadership {
         } else if (!stands && !current.isGranted() && !current.isEnding() && !current.isClosing()) {
             passOn(current);
         }
-        boolean late = parts.nowNanos() - intervalBeganNanos
-                >= parts.settings().lease().durationNanos() / LATE_HEARTBEATS;
-        // Once a tick, so that an election of changing mind makes no storm of messages.
-        boolean changed = !current.isClosing() && canLead(current) != saidHappy && parts.ticks() != changedAtTick;
-        changedAtTick = changed ? parts.ticks() : changedAtTick;
-        boolean extending = extensionNanos(current) > current.extension().requestedNanos();
-        if (present == current
-                && (changed || extending || (late && current.leadsAt(parts.now())))
-                && asksForGrants(current)) {
-            askEverybody(current);
+        if (heartbeats.isUrgent(current) && present == current && asksForGrants(current)) {
+            heartbeats.askEverybody(current);
         }
         if (present == current) {
             boolean before = current.isGranted();
             current.check(parts.now(), appliedIndex, follows && stands);
             if (!before && current.isGranted()) {
                 // Followers learn whom to ask from it: no need to wait for the next heartbeat.
-                askEverybody(current);
+                heartbeats.askEverybody(current);
             } else if (current.isEnding() && !current.isGranted() && !current.isClosing()) {
                 releaseAfterLapse(current);
             }
@@ -270,7 +219,7 @@ final class OwnLeadership {
     /** The lease cannot resume, and new grants would only keep the cluster without a leader until the work has ended. */
     private void releaseAfterLapse(LeadershipState current) {
         release(current.ballot(), current.successor(), "the lease ended during a handover");
-        if (!isReplaceable()) {
+        if (!successors.isReplaceable()) {
             // The release may be lost in an outage, after which the followers wait for this node.
             endCoolDown();
         }
@@ -285,7 +234,7 @@ final class OwnLeadership {
 
     /** This node was elected just before it was to end: it does not begin to lead, but lets another one. */
     private void passOn(LeadershipState current) {
-        long successor = bestSuccessor();
+        long successor = successors.best(current);
         if (successor != 0 || parts.ticks() - beganAtTick >= parts.settings().electionTicks()) {
             end(current, successor, "this node is no longer a candidate");
         }
@@ -294,7 +243,7 @@ final class OwnLeadership {
     /** A follower came in step, so its grant counts from now on: no need to wait for the next heartbeat. */
     void cameInStep(long pid) {
         if (present != null && asksForGrants(present)) {
-            sendHeartbeat(present, List.of(pid), true);
+            heartbeats.ask(present, pid);
         }
     }
 
@@ -309,7 +258,7 @@ final class OwnLeadership {
 
     /** A node has answered a heartbeat, or refused it. */
     void heard(long from) {
-        heardAtNanos.put(from, parts.nowNanos());
+        successors.heard(from);
     }
 
     void answered(long from, HeartbeatAnswer answer) {
@@ -320,11 +269,7 @@ final class OwnLeadership {
             if (answer.granted()) {
                 present.contact().granted(from, answer.round(), parts.nowNanos());
             }
-            if (answer.stands()) {
-                standing.add(from);
-            } else {
-                standing.remove(from);
-            }
+            successors.reported(from, answer.stands());
             parts.paxos().followerReported(from, answer.acceptedIndex(), answer.round());
         }
     }
@@ -337,21 +282,21 @@ final class OwnLeadership {
             refuseToEnd("this node does not lead");
             return;
         }
-        long successor = wanted == 0 ? bestSuccessor() : wanted;
+        long successor = wanted == 0 ? successors.best(current) : wanted;
         if (current.isEnding()) {
             refuseToEnd("leadership is being given up already");
         } else if (successor == 0 && evenIfNobodyFollows) {
             current.end(0, "released without a successor");
         } else if (successor == 0) {
             refuseToEnd("no other node could take over now");
-        } else if (successor == parts.pid() && isReplaceable()) {
+        } else if (successor == parts.pid() && successors.isReplaceable()) {
             current.end(successor, "this node continues with a higher token");
-        } else if (!isReachable(current, successor)) {
+        } else if (!successors.isInStep(current, successor)) {
             refuseToEnd("node " + successor + " is not in sync with this leader now");
-        } else if (!standing.contains(successor)) {
+        } else if (!successors.isReady(current, successor)) {
             refuseToEnd("node " + successor
                     + " would not take over now: it is not a candidate, or has not applied all decided entries");
-        } else if (!evenIfNobodyFollows && !isReplaceable()) {
+        } else if (!evenIfNobodyFollows && !successors.isReplaceable()) {
             refuseToEnd("no node could be elected now: this node reaches fewer others than a read quorum needs");
         } else {
             current.end(successor, "handover to node " + successor);
@@ -434,7 +379,7 @@ final class OwnLeadership {
         health.beganToLead();
         refusedSinceTick = parts.ticks();
         present.contact().ask(1, parts.nowNanos());
-        askEverybody(present);
+        heartbeats.askEverybody(present);
     }
 
     /** Drains first if anybody may act on this leadership; otherwise it is over at once. */
@@ -455,38 +400,6 @@ final class OwnLeadership {
         parts.effects().notice(new Notice.EndingRefused(reason));
     }
 
-    /** @param followed false if it just turned out that no write quorum renews its grants */
-    private void sendHeartbeat(LeadershipState current, List<Long> receivers, boolean followed) {
-        saidHappy = canLead(current);
-        boolean happy = saidHappy && followed;
-        long round = current.held().beginRound(parts.now(), happy);
-        long leaseNanos = current.extension().beginRound(round, parts.now(), happy, extensionNanos(current));
-        if (happy) {
-            parts.gate().grant(current.ballot(), parts.nowNanos() + leaseNanos);
-        }
-        LeaderHeartbeat heartbeat = new LeaderHeartbeat(
-                current.ballot(),
-                round,
-                happy,
-                leaseNanos,
-                parts.log().acceptedIndex(),
-                parts.log().decidedIndex(),
-                current.leadsAt(parts.now()) ? current.fencingToken() : 0,
-                current.isEnding() && (current.isGranted() || current.isClosing()));
-        receivers.forEach(pid -> parts.send(pid, heartbeat));
-    }
-
-    /** A leader that has already lost its quorum would only delay its successor by asking for more time than before. */
-    private long extensionNanos(LeadershipState current) {
-        long needed = parts.leaseWorkload().neededLeaseNanos();
-        long requested = current.extension().requestedNanos();
-        return needed <= requested || (current.isGranted() && current.contact().isThere()) ? needed : requested;
-    }
-
-    private boolean canLead(LeadershipState current) {
-        return parts.election().happy() && isAble() && !current.isClosing();
-    }
-
     /**
      * A follower that promised a higher ballot, whose owner is gone, comes back only to a ballot above that. Without a
      * lease it may be this node that was left behind, and to stand again would depose who leads now.
@@ -498,7 +411,7 @@ final class OwnLeadership {
                 || !current.leadsAt(parts.now())
                 || current.isEnding()
                 || refusal.isNone()
-                || !isReplaceable()) {
+                || !successors.isReplaceable()) {
             refusedSinceTick = parts.ticks();
         } else if (parts.ticks() - refusedSinceTick > patienceTicks()) {
             refusedSinceTick = parts.ticks();
@@ -512,7 +425,7 @@ final class OwnLeadership {
             return;
         }
         String reason = health.whyStuck(current);
-        long successor = reason != null && isReplaceable() ? bestSuccessor() : 0;
+        long successor = reason != null && successors.isReplaceable() ? successors.best(current) : 0;
         if (reason != null && successor != 0) {
             end(current, successor, reason);
         }
@@ -528,10 +441,10 @@ final class OwnLeadership {
                 || parts.log().decidedIndex() <= durable) {
             return;
         }
-        long successor = bestSuccessor();
+        long successor = successors.best(current);
         if (parts.paxos().acceptedIndexOf(successor).orElse(0) > durable) {
             current.disk().behind();
-            if (current.disk().isSlow(parts.log().writingTicks()) && isReplaceable()) {
+            if (current.disk().isSlow(parts.log().writingTicks()) && successors.isReplaceable()) {
                 health.rememberSlowDisk();
                 end(current, successor, "the storage of this node is much slower than that of the other nodes");
             }
@@ -544,48 +457,5 @@ final class OwnLeadership {
 
     private long ticksOf(int electionTimeouts) {
         return (long) electionTimeouts * parts.settings().electionTicks();
-    }
-
-    /**
-     * Whether this node hears as many as elect a leader. With flexible quorums it needs fewer to go on, so it would give up what
-     * nobody could get.
-     */
-    private boolean isReplaceable() {
-        long leaseNanos = parts.settings().lease().durationNanos();
-        long others = parts.peers().stream()
-                .map(heardAtNanos::get)
-                .filter(heardAt -> heardAt != null && parts.nowNanos() - heardAt < leaseNanos)
-                .count();
-        return others + 1 >= parts.configuration().quorums().read();
-    }
-
-    private boolean isReachable(LeadershipState current, long pid) {
-        return pid != parts.pid()
-                && parts.paxos().acceptedIndexOf(pid).isPresent()
-                && current.held().isGrantedBy(pid, parts.nowNanos());
-    }
-
-    /** Ready to lead and not the last choice, then with the longest log, the highest priority and the highest pid; 0 if there is none. */
-    private long bestSuccessor() {
-        long best = 0;
-        for (long pid : parts.peers()) {
-            if (isReadyToLead(pid) && (best == 0 || isBetterSuccessor(pid, best))) {
-                best = pid;
-            }
-        }
-        return best;
-    }
-
-    private boolean isBetterSuccessor(long pid, long best) {
-        if (parts.isLastChoice(pid) != parts.isLastChoice(best)) {
-            return parts.isLastChoice(best);
-        }
-        int ahead = parts.paxos().compareFollowers(pid, best);
-        return ahead > 0 || (ahead == 0 && priorityOf(pid) >= priorityOf(best));
-    }
-
-    private int priorityOf(long pid) {
-        Election.PeerView view = parts.election().peers().get(pid);
-        return view == null ? Integer.MIN_VALUE : view.ballot().priority();
     }
 }

@@ -67,5 +67,10 @@ public interface Transport extends AutoCloseable {
          * gone need not wait for the end of a pause. A transport that cannot tell says nothing.
          */
         default void gone(long pid) {}
+
+        /** Returns how log messages refer to a node. */
+        default String label(long pid) {
+            return Long.toString(pid);
+        }
     }
 }

@@ -8,7 +8,7 @@ import io.omnipaxos.internal.workload.LeaseWorkload;
 import io.omnipaxos.internal.workload.Workload;
 
 /** What the application contributes to a replica: its election, and whether its work needs the extended lease. */
-final class Application implements Election.Factory, Workload.Provider, Workload, LeaseWorkload {
+final class Application implements Election.Factory, Workload, LeaseWorkload {
 
     private final Cluster cluster;
     private final long pid;
@@ -41,11 +41,6 @@ final class Application implements Election.Factory, Workload.Provider, Workload
         boolean wanted = campaigning;
         campaigning = false;
         return wanted;
-    }
-
-    @Override
-    public Workload workload() {
-        return this;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage;
+import io.omnipaxos.replica.BootstrapRules;
 import io.omnipaxos.replica.Input;
 import io.omnipaxos.replica.Replica;
 import io.omnipaxos.replica.ReplicaSettings;
@@ -76,7 +77,15 @@ final class Host {
         this.ticksUntilCandidacy = cluster.setup().ticksUntilCandidacy();
         this.application = new Application(cluster, node.pid(), boot);
         ReplicaSettings settings = cluster.setup().replicaSettings(node.pid(), boot);
-        this.replica = new Replica(settings, disk.state(), disk.identity(), disk, application, node.now());
+        this.replica = new Replica(
+                settings,
+                BootstrapRules.IMMEDIATE,
+                disk.state(),
+                disk.identity(),
+                disk,
+                application,
+                application,
+                node.now());
     }
 
     void begin() {

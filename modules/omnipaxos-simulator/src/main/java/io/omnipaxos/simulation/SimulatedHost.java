@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * One process: it ends, or stands still while time passes. A thread of it that waits for the disk is ahead of the time of
  * everybody else, so that what it does afterwards happens later, or not at all.
  */
-final class SimulatedHost implements SimulatedProcess, NodeOptions.Provider {
+final class SimulatedHost implements SimulatedProcess {
 
     private final long pid;
     private final Timeline timeline;
@@ -44,8 +44,7 @@ final class SimulatedHost implements SimulatedProcess, NodeOptions.Provider {
         options = nodeOptions;
     }
 
-    @Override
-    public NodeOptions options() {
+    NodeOptions options() {
         return options;
     }
 

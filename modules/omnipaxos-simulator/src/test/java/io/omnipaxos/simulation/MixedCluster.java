@@ -3,6 +3,7 @@ package io.omnipaxos.simulation;
 import io.omnipaxos.apply.Journal;
 import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.message.Envelope;
@@ -130,7 +131,7 @@ final class MixedCluster {
                     this,
                     this,
                     List.of(),
-                    host,
+                    NodeEnvironment.of(host),
                     ElectionAlgorithm.BALLOT,
                     services);
         }

@@ -1,8 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.node.NodeLifespan;
-import io.omnipaxos.internal.runtime.NamedHost;
+import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeObserver;
@@ -14,8 +13,7 @@ import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.database.LogDatabase;
 import io.omnipaxos.spring.node.ContextServices;
-import io.omnipaxos.spring.node.RestartableNode;
-import io.omnipaxos.spring.observation.Activities;
+import io.omnipaxos.spring.node.NodeSource;
 import io.omnipaxos.spring.validation.IgnoredProperties;
 import io.omnipaxos.spring.validation.ShutdownBudget;
 import java.security.SecureRandom;
@@ -125,16 +123,14 @@ class DatabaseConfiguration {
     /** The database, the services and the observers are looked up at the start, because they may depend on the node. */
     @Bean
     @ConditionalOnMissingBean
-    RestartableNode omniPaxosNode(
+    NodeSource omniPaxosNodeSource(
             NodeSettings omniPaxosNodeSettings,
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<LogDatabase> omniPaxosLogDatabase,
             ContextServices omniPaxosServices,
             LeadershipCallbacks omniPaxosLeadershipCallbacks,
-            NodeLifespan omniPaxosNodeLifespan,
             NodeDirectory omniPaxosNodeDirectory,
             ObjectProvider<NodeObserver> observers,
-            ObjectProvider<Activities> omniPaxosObservedActivities,
             ApplicationContext context) {
         Environment environment = context.getEnvironment();
         ShutdownBudget.fault(
@@ -167,11 +163,9 @@ class DatabaseConfiguration {
                 new SecureRandom(),
                 omniPaxosLeadershipCallbacks,
                 observers.orderedStream().toList(),
-                new NamedHost(Host.machine(), omniPaxosNodeDirectory, NodeOptions.NONE),
+                new NodeEnvironment(Host.machine(), omniPaxosNodeDirectory, NodeOptions.NONE),
                 omniPaxosServices.forStart());
-        return new RestartableNode(nodes, omniPaxosObservedActivities.getIfAvailable(() -> Activities.UNOBSERVED))
-                .managedBy(
-                        omniPaxosNodeLifespan, new NodeLifespan.Needs(false, false, parts(context.getClassLoader())));
+        return NodeSource.of(nodes, parts(context.getClassLoader()));
     }
 
     /** With CRaC, Spring Boot empties the pool in a lifecycle bean, which would wait for the node's connection. */

@@ -205,7 +205,9 @@ class BeanTableTests {
                 "NodeConfiguration.omniPaxosNodeSettings",
                 "NodeConfiguration.omniPaxosMapStateMachine",
                 "NodeConfiguration.omniPaxosNode",
-                "NodeConfiguration.omniPaxosNodeLifespan",
+                "NodeConfiguration.omniPaxosNodeLifeCycle",
+                "NodeConfiguration.omniPaxosNodeSource",
+                "NodeLifecycleConfiguration.omniPaxosNodeEnd",
                 "NodeConfiguration.omniPaxosClusterReconfiguration",
                 "NodeConfiguration.omniPaxosLeadership",
                 "NodeConfiguration.omniPaxosReplicatedMaps",
@@ -325,9 +327,9 @@ class BeanTableTests {
         // Needs @EnableSchedulerLock, so integration-tests/adapters checks when it is defined and replaced.
         TABLE.put("OmniPaxosShedLockAutoConfiguration.omniPaxosLockProvider", Set.of());
         TABLE.put("DatabaseConfiguration.omniPaxosLogDatabase", EnumSet.of(Situation.DATABASE_MODE));
-        TABLE.put("DatabaseConfiguration.omniPaxosNode", EnumSet.of(Situation.DATABASE_MODE));
+        TABLE.put("DatabaseConfiguration.omniPaxosNodeSource", EnumSet.of(Situation.DATABASE_MODE));
         String embeddedOnly =
-                "(Transport|SharedPort|EmbeddedServer).*|Node.*[.]omniPaxos(Node|StorageFactory|DeploymentChecks|ReadmissionWait)";
+                "(Transport|SharedPort|EmbeddedServer).*|Node.*[.]omniPaxos(NodeSource|StorageFactory|DeploymentChecks|ReadmissionWait)";
         TABLE.replaceAll((bean, situations) ->
                 bean.matches(embeddedOnly) ? without(situations, Situation.DATABASE_MODE) : situations);
     }
@@ -418,6 +420,7 @@ class BeanTableTests {
                         "NodeLifecycleConfiguration.omniPaxosRefreshGate",
                         "NodeLifecycleConfiguration.omniPaxosNodeLiveness",
                         "NodeLifecycleConfiguration.omniPaxosNodeStart",
+                        "NodeLifecycleConfiguration.omniPaxosNodeEnd",
                         "NodeLifecycleConfiguration.omniPaxosStepAside",
                         "NodeLifecycleConfiguration.omniPaxosFailback",
                         "OmniPaxosDashboardAutoConfiguration.omniPaxosDashboardController",

@@ -5,7 +5,8 @@ import static org.mockito.Mockito.mock;
 
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.FakeLeadership;
-import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.spring.node.NodeSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -28,7 +29,7 @@ class TestNodes {
     }
 
     @Bean
-    RestartableNode restartableNode(OmniPaxosNode node) {
-        return new RestartableNode(() -> node);
+    NodeSource mockNodeSource(OmniPaxosNode node) {
+        return NodeSource.of(() -> node, List.of());
     }
 }

@@ -105,10 +105,9 @@ abstract class FencedLocksContract {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void uncontendedLockIsGrantedInTheExpectedWay() {
         try (FencedLock lock = first.lock("uncontended")) {
-            assertThat(first.coordinator().slotOf(lock.key(), lock.fencingToken()) != null)
+            assertThat(first.coordinator().tokens().slotOf(lock.key(), lock.fencingToken()) != null)
                     .isEqualTo(usesSlots());
         }
     }

@@ -90,7 +90,8 @@ class NodeLifespanTests {
                 () -> new User(
                         () -> {
                             use("init");
-                            await().until(() -> node().present()
+                            await().until(() -> lifeCycle()
+                                    .node()
                                     .leadership()
                                     .leaseRemaining()
                                     .isPresent());
@@ -133,7 +134,7 @@ class NodeLifespanTests {
 
     private void assertRefused() {
         assertThatExceptionOfType(LockException.class).isThrownBy(() -> locks().tryLock("key"));
-        assertThat(node().isRunning()).isFalse();
+        assertThat(isRunning(node())).isFalse();
     }
 
     @ParameterizedTest
@@ -180,7 +181,7 @@ class NodeLifespanTests {
         assertThatExceptionOfType(LockException.class).isThrownBy(() -> locks.tryLock("new"));
         lock.close();
         closed.join();
-        assertThat(node.isRunning()).isFalse();
+        assertThat(isRunning(node)).isFalse();
     }
 
     @Test
@@ -258,7 +259,7 @@ class NodeLifespanTests {
             void run(String step) {
                 CompletableFuture.runAsync(() -> use(step)).join();
                 // As a leader-only event listener does. The candidacy would wait for this thread.
-                node().awaitFirstLeader(Duration.ofHours(1));
+                lifeCycle().firstLeader().await(Duration.ofHours(1));
             }
         });
 
@@ -310,7 +311,7 @@ class NodeLifespanTests {
         context.registerBean("connections", Phase.class, () -> new Phase("connections", 0) {
             @Override
             void run(String step) {
-                uses.add(step + (node().isRunning() ? " with node" : " without node"));
+                uses.add(step + (NodeLifespanTests.isRunning(node()) ? " with node" : " without node"));
             }
         });
         context.registerBean(
@@ -347,7 +348,7 @@ class NodeLifespanTests {
         assertThatExceptionOfType(BeanCreationException.class).isThrownBy(() -> refresh("embedded"));
 
         assertThat(uses).containsExactly("init", "destroy");
-        assertThat(started.join().isRunning()).isFalse();
+        assertThat(isRunning(started.join())).isFalse();
     }
 
     private void refresh(String mode, String... properties) {
@@ -375,6 +376,16 @@ class NodeLifespanTests {
         });
         context.register(OmniPaxosAutoConfiguration.class);
         context.refresh();
+    }
+
+    private static boolean isRunning(RestartableNode node) {
+        return node.status()
+                .filter(status -> status.state() == NodeStatus.State.RUNNING)
+                .isPresent();
+    }
+
+    private NodeLifeCycle lifeCycle() {
+        return context.getBeanFactory().getBean(NodeLifeCycle.class);
     }
 
     private RestartableNode node() {

@@ -3,11 +3,16 @@ package io.omnipaxos.spring.simulation;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.node.AdmissionEnd;
+import io.omnipaxos.spring.node.LifeCycles;
 import io.omnipaxos.spring.node.NodeCandidacy;
+import io.omnipaxos.spring.node.NodeEnd;
+import io.omnipaxos.spring.node.NodeLifeCycle;
+import io.omnipaxos.spring.node.NodeSource;
 import io.omnipaxos.spring.node.NodeStart;
 import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.observation.Activities;
 import io.omnipaxos.spring.scope.TenureScope;
+import java.util.List;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.util.ClassUtils;
 
@@ -33,12 +38,14 @@ final class Contexts {
                         application::laterOnAnotherThread,
                         () -> Activities.UNOBSERVED,
                         context.getBean(TenureScope.class)));
-        context.registerBean(RestartableNode.class, () -> new RestartableNode(application::node));
+        context.registerBean(NodeSource.class, () -> NodeSource.of(application::node, List.of()));
+        context.registerBean(NodeLifeCycle.class, () -> LifeCycles.in(context.getBeanFactory()));
+        context.registerBean(RestartableNode.class, () -> LifeCycles.facadeOf(context.getBean(NodeLifeCycle.class)));
+        context.registerBean(NodeEnd.class);
         context.registerBean(
                 Leadership.class, () -> context.getBean(RestartableNode.class).leadership());
         context.registerBean(NodeStart.class);
-        context.registerBean(
-                NodeCandidacy.class, () -> new NodeCandidacy(context.getBean(RestartableNode.class), true));
+        context.registerBean(NodeCandidacy.class);
         context.registerBean(AdmissionEnd.class);
         context.registerBean(Worker.class);
         context.registerBean(Worker.Helper.class);

@@ -31,7 +31,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnJava;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.system.JavaVersion;
@@ -132,13 +131,11 @@ public class NodeApplication {
     /** Earlier releases stop the node before the holder leaves. It would delay the deployments of the application's work. */
     @Bean
     @ConditionalOnProperty(name = Job.Selection.PROPERTY, havingValue = "NONE", matchIfMissing = true)
-    @ConditionalOnClass(name = "io.omnipaxos.internal.node.NodeLifespan")
     ShutdownLockHolder shutdownLockHolder(FencedLocks locks, Recorder recorder) {
         return new ShutdownLockHolder(locks, recorder, SHUTDOWN_STAY);
     }
 
     @Bean
-    @ConditionalOnClass(name = "io.omnipaxos.coordination.LockRelease")
     LockOperator lockOperator(Coordinator coordinator, Recorder recorder) {
         return new LockOperator(coordinator, DIRECTORY, recorder);
     }

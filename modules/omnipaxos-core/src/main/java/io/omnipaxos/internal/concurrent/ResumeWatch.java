@@ -14,12 +14,6 @@ public final class ResumeWatch {
     private volatile long frozenAfterNanos = Long.MAX_VALUE;
     private volatile long resumingUntilNanos = Long.MIN_VALUE;
 
-    /** Implemented by a session log whose node has such a watch. */
-    public interface Source {
-
-        boolean isResuming();
-    }
-
     public ResumeWatch(Duration tickInterval) {
         this.longestGapNanos = tickInterval.toNanos() + SHORTEST_FREEZE_NANOS;
     }

@@ -53,7 +53,6 @@ final class DatabaseSessions extends NodeSessions {
     }
 
     @Override
-    @SuppressWarnings("deprecation")
     public @Nullable Slots slots() {
         return slots;
     }

@@ -46,7 +46,7 @@ final class ConfiguredMembership {
         this.pid = node.settings().pid();
         this.view = view;
         this.transport = transport;
-        this.peers = NodeOptions.of(node.host()).peers();
+        this.peers = node.environment().options().peers();
         ClusterConfiguration written = node.settings().configuration();
         this.configured = peers == null ? written : written.withAddresses(peers.urls());
         reached.add(pid);

@@ -125,7 +125,6 @@ final class PeerSessions extends NodeSessions {
     }
 
     @Override
-    @SuppressWarnings("deprecation")
     public boolean hasSlowDisk() {
         return disk.lags();
     }

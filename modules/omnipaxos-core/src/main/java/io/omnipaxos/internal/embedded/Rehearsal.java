@@ -7,6 +7,7 @@ import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Effects;
 import io.omnipaxos.effect.Notice;
 import io.omnipaxos.effect.WriteBatch;
+import io.omnipaxos.internal.workload.Workload;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.message.Envelope;
@@ -91,8 +92,8 @@ final class Rehearsal implements Runnable {
         Actor(NodeSettings settings) {
             pid = settings.pid();
             storage.write(WriteBatch.bootCounter(1));
-            replica =
-                    ReplicaStepper.replica(settings, BootstrapRules.IMMEDIATE, storage, ElectionAlgorithm.BALLOT, now);
+            replica = ReplicaStepper.replica(
+                    settings, BootstrapRules.IMMEDIATE, storage, ElectionAlgorithm.BALLOT, Workload.NONE, now);
         }
 
         void step(Input input) {

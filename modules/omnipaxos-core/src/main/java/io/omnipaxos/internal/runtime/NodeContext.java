@@ -15,14 +15,18 @@ import java.util.function.BiConsumer;
  */
 public record NodeContext(
         NodeSettings settings,
-        Host host,
+        NodeEnvironment environment,
         NodeView view,
         ClusterLeadership leadership,
         Services services,
         List<NodeObserver> observers,
         BiConsumer<NodeRuntime, Throwable> failed) {
 
+    public Host host() {
+        return environment.host();
+    }
+
     public NodeDirectory directory() {
-        return NodeDirectory.of(host);
+        return environment.directory();
     }
 }

@@ -2,7 +2,6 @@ package io.omnipaxos.internal.runtime;
 
 import io.omnipaxos.internal.timing.Timings;
 import io.omnipaxos.lease.LeaseTerms;
-import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;
 import java.time.Duration;
 import java.util.SortedMap;
@@ -36,15 +35,5 @@ public record NodeOptions(
     public Timings timings(NodeSettings node) {
         double held = LeaseTerms.heldFraction(node.maxClockDrift());
         return Timings.of(node.electionTimeout(), node.leaseDuration(), held, maxLease, session);
-    }
-
-    /** A host that carries the options of its node. */
-    public interface Provider {
-
-        NodeOptions options();
-    }
-
-    public static NodeOptions of(Host host) {
-        return host instanceof Provider provider ? provider.options() : NONE;
     }
 }

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.runtime;
 
-import io.omnipaxos.internal.concurrent.ResumeWatch;
 import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeEvent;
@@ -9,7 +8,7 @@ import io.omnipaxos.node.SessionLog;
 import java.util.concurrent.CompletableFuture;
 
 /** The part of a session log that is the same in both modes. Subclasses decide how sessions are renewed and when they expire. */
-public abstract class NodeSessions implements SessionLog, Eligibility.Provider, ResumeWatch.Source {
+public abstract class NodeSessions implements SessionLog {
 
     protected final SessionExpiry expiry;
     private final NodeRuntime runtime;

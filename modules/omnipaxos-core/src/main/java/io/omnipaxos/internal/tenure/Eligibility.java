@@ -26,12 +26,6 @@ public final class Eligibility {
         }
     }
 
-    /** Implemented by the session log of a node. */
-    public interface Provider {
-
-        Eligibility eligibility();
-    }
-
     /**
      * The assessment for names at one moment.
      *

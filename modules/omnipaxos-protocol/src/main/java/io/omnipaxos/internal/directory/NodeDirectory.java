@@ -41,12 +41,6 @@ public final class NodeDirectory {
     private long wallOffset;
     private boolean ownLastChoice;
 
-    /** Implemented by the host of a node that has a name, and by the receiver that a node gives to its transport. */
-    public interface Provider {
-
-        NodeDirectory directory();
-    }
-
     private static final class Entry {
 
         private @Nullable NodeProfile profile;
@@ -91,11 +85,6 @@ public final class NodeDirectory {
         own.profile = name.isEmpty() ? null : new NodeProfile(name, applicationVersion, startedAtMillis, 0);
         own.libraryVersion = LibraryVersion.VALUE;
         own.startedMillis = startedAtMillis - wallOffset;
-    }
-
-    /** Returns the directory of a {@link Provider}, or else {@link #NONE}. */
-    public static NodeDirectory of(@Nullable Object part) {
-        return part instanceof Provider provider ? provider.directory() : NONE;
     }
 
     /** Returns the name of the local node, which is empty for {@link #NONE}. */

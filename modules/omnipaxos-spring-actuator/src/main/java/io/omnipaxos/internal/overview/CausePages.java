@@ -28,7 +28,6 @@ final class CausePages {
 
     private CausePages() {}
 
-    @SuppressWarnings("deprecation")
     static Page<Cause> read(@Nullable ScheduledJobs jobs, Query query) {
         String job = query.required("job");
         if (jobs == null || jobs.node().keyedJob(job).isEmpty()) {

@@ -54,7 +54,6 @@ public final class JobScan {
         return jobs.find(name).map(this::check);
     }
 
-    @SuppressWarnings("deprecation")
     private JobCheck check(JobStatus job) {
         JobRecord record = jobs.record(job.name());
         NodeJobs node = jobs.node();

@@ -33,7 +33,6 @@ public final class JobMeters implements AutoCloseable {
         jobs.onDeclared(this::register);
     }
 
-    @SuppressWarnings("deprecation")
     private void register(String job) {
         for (ScheduledJobs.Event event : ScheduledJobs.Event.values()) {
             meters.add(FunctionCounter.builder("omnipaxos.job.runs", jobs, all -> all.count(job, event))

@@ -11,7 +11,7 @@ import io.omnipaxos.node.ReconfigurationException;
 import io.omnipaxos.node.SnapshotException;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
-import io.omnipaxos.spring.node.NodeStart;
+import io.omnipaxos.spring.node.LifeCycles;
 import io.omnipaxos.spring.node.RestartableNode;
 import java.net.URI;
 import java.time.Duration;
@@ -112,7 +112,7 @@ class NodeActionsTests {
         NodeActions beforeTheStart = new NodeActions(
                 Optional::empty,
                 leadership,
-                new ClusterReconfiguration(new RestartableNode(() -> running), pid -> null),
+                new ClusterReconfiguration(() -> null, pid -> null),
                 running::snapshot,
                 pid -> null,
                 Duration.ZERO);
@@ -130,12 +130,11 @@ class NodeActionsTests {
     private WebEndpointResponse<ActionDescription> act(String action, ActionParameters parameters) {
         given(running.status()).willReturn(TestStatus.leading());
         given(running.reconfigure(any())).willReturn(reconfigured);
-        RestartableNode node = new RestartableNode(() -> running);
-        new NodeStart(node).start();
+        RestartableNode node = LifeCycles.standing(running);
         return new NodeActions(
                         node::status,
                         leadership,
-                        new ClusterReconfiguration(node, pid -> URI.create("http://node-" + pid)),
+                        new ClusterReconfiguration(() -> running, pid -> URI.create("http://node-" + pid)),
                         node::snapshot,
                         pid -> null,
                         Duration.ofMillis(1))

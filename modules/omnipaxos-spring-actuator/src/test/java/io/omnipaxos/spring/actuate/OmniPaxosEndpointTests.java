@@ -8,9 +8,9 @@ import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.node.PeerUrls;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.net.URI;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -103,16 +103,14 @@ class OmniPaxosEndpointTests {
         Supplier<Optional<NodeStatus>> present = () -> Optional.ofNullable(status);
         PeerUrls peers = pid -> pid == 2 ? URI.create("http://node-2:8080") : null;
         AdvertisedUrls urls = pid -> pid == 1 ? URI.create("http://node-1:8080") : null;
-        RestartableNode node = new RestartableNode(() -> {
-            throw new AssertionError("nobody starts it");
-        });
+
         return new OmniPaxosEndpoint(
                 present,
                 peers,
                 urls,
                 new FakeLeadership(),
-                new ClusterReconfiguration(node, peers),
-                node::snapshot,
+                new ClusterReconfiguration(() -> null, peers),
+                CompletableFuture::new,
                 null,
                 null);
     }

@@ -30,7 +30,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** What could lose or repeat the time of a key. Virtual time begins at 00:00:00, and keys are removed after a minute. */
 @ExtendWith(OutputCaptureExtension.class)
-@SuppressWarnings("deprecation")
 @Tag("component")
 class KeyEdgeCaseTests {
 

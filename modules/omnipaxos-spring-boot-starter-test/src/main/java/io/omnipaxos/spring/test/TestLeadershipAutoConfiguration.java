@@ -24,7 +24,6 @@ import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.node.ContextServices;
 import io.omnipaxos.spring.node.PeerUrls;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.state.MapStateMachine;
 import io.omnipaxos.spring.state.ReplicatedLog;
 import io.omnipaxos.statemachine.StateMachine;
@@ -130,7 +129,8 @@ final class TestLeadershipAutoConfiguration {
             MemoryLog log,
             ObjectProvider<NodeObserver> observers,
             ConfigurableListableBeanFactory beans) {
-        NodeParts parts = new NodeParts(beans, List.of(MemoryLog.class, StateMachine.class, Service.class), log::close);
+        NodeParts parts =
+                new NodeParts(beans, () -> List.of(MemoryLog.class, StateMachine.class, Service.class), log::close);
         return new TestSessions(
                 new TestNames(settings, coordinator),
                 new TestLocks(coordinator.locks()),
@@ -182,10 +182,7 @@ final class TestLeadershipAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ClusterReconfiguration testClusterReconfiguration(PeerUrls urls) {
-        RestartableNode neverStarted = new RestartableNode(() -> {
-            throw new IllegalStateException("there is no node in this test");
-        });
-        return new ClusterReconfiguration(neverStarted, urls);
+        return new ClusterReconfiguration(() -> null, urls);
     }
 
     @Bean

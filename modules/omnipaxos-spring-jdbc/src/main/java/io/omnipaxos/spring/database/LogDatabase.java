@@ -2,7 +2,7 @@ package io.omnipaxos.spring.database;
 
 import io.omnipaxos.database.LogTables;
 import io.omnipaxos.internal.jdbc.Pools;
-import io.omnipaxos.internal.node.NodeLifespan;
+import io.omnipaxos.internal.node.TrainingRun;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -59,7 +59,7 @@ public final class LogDatabase {
             tables.obtain();
         } catch (OmniPaxosStartupException fault) {
             // Only a failure to connect has a cause.
-            if (fault.getCause() == null || !NodeLifespan.isTrainingRun()) {
+            if (fault.getCause() == null || !TrainingRun.isActive()) {
                 throw fault;
             }
             LOG.info(
@@ -148,12 +148,7 @@ public final class LogDatabase {
                 ready.hasLockTable());
     }
 
-    /**
-     * Returns the qualified prefix of the tables if the transactions of a data source can verify lock slots, or null.
-     *
-     * @deprecated Only for the library, which uses it to choose how a transaction is fenced.
-     */
-    @Deprecated(since = "0.6.0")
+    /** Returns the qualified prefix of the tables if the transactions of a data source can verify lock slots, or null. */
     public @Nullable String prefixForFencing(DataSource transactional) {
         Tables ready = tables.obtain();
         return ready.fencesInSlots() && transactional == dataSource

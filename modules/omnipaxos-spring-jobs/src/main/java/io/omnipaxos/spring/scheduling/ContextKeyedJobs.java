@@ -135,7 +135,6 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
         jobs.values().forEach(Declared::close);
     }
 
-    @SuppressWarnings("deprecation")
     private final class Declared implements KeyedJob {
 
         private final String name;

@@ -541,7 +541,6 @@ class ExternalLockSimulationTests {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void aShutdownDoesNotWaitForARunWhoseStartAPauseHasOvertaken() {
         start(node -> node.cron(MINUTELY));
         first.faults = () -> Fault.STALLED;

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A job that the cluster's leader and the holder of a name both declare, as in a deployment that changes its name. */
-@SuppressWarnings("deprecation")
 @Tag("component")
 class JobMoveSimulationTests {
 

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reruns, cancellation, shared times and changes of the name together, in virtual time. */
-@SuppressWarnings("deprecation")
 @Tag("component")
 class JobSafetyTests {
 

@@ -35,7 +35,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Which times start in which order, and how the others are accounted for, in virtual time. */
 @ExtendWith(OutputCaptureExtension.class)
-@SuppressWarnings("deprecation")
 @Tag("component")
 class JobTimingTests {
 

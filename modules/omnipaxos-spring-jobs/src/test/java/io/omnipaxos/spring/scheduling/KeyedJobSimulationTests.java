@@ -26,7 +26,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Keyed jobs in virtual time, which begins at 00:00:00. Keys are listed every five seconds, and removed after a minute. */
 @ExtendWith(OutputCaptureExtension.class)
-@SuppressWarnings("deprecation")
 @Tag("component")
 class KeyedJobSimulationTests {
 

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Set;
 
 /** Checks several times per second that a job of a {@link JobWorld} runs when it can, and that the nodes say so when it does not. */
-@SuppressWarnings("deprecation")
 final class ProgressChecks {
 
     private static final Set<JobProblem.Reason> DELAYS =

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
@@ -31,12 +32,12 @@ public final class NodeParts {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final ConfigurableListableBeanFactory beans;
-    private final List<Class<?>> types;
+    private final Supplier<List<Class<?>>> types;
 
     /** @param end ends the node when the context destroys its beans */
-    public NodeParts(ConfigurableListableBeanFactory beans, List<Class<?>> types, DisposableBean end) {
+    public NodeParts(ConfigurableListableBeanFactory beans, Supplier<List<Class<?>>> types, DisposableBean end) {
         this.beans = beans;
-        this.types = List.copyOf(types);
+        this.types = types;
         if (beans instanceof DefaultSingletonBeanRegistry registry) {
             registry.registerDisposableBean(END, end);
         }
@@ -48,7 +49,7 @@ public final class NodeParts {
      * @throws AppendException if a part is still being created, and so waits for the caller
      */
     public void create() {
-        for (String name : namesOf(types)) {
+        for (String name : namesOf(types.get())) {
             if (!awaitCreation(name)) {
                 throw cycle(name, null);
             }
@@ -88,7 +89,7 @@ public final class NodeParts {
 
     /** Fixes the order of destruction. Call it once the context closes, when all users of the node exist. */
     public void orderDestruction() {
-        Set<String> parts = withDependencies(types);
+        Set<String> parts = withDependencies(types.get());
         for (String name : ENTRY_POINTS) {
             if (beans.containsBeanDefinition(name) && instantiate(name)) {
                 collect(name, parts);

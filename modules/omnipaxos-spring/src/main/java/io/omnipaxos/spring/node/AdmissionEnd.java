@@ -14,11 +14,11 @@ import org.springframework.core.Ordered;
  */
 public final class AdmissionEnd implements ApplicationListener<ContextClosedEvent>, Ordered, DisposableBean {
 
-    private final RestartableNode node;
+    private final NodeLifeCycle node;
     private final ApplicationContext context;
     private volatile Runnable closed = () -> {};
 
-    public AdmissionEnd(RestartableNode node, ApplicationContext context) {
+    public AdmissionEnd(NodeLifeCycle node, ApplicationContext context) {
         this.node = node;
         this.context = context;
     }

@@ -1,10 +1,8 @@
 package io.omnipaxos.spring.node;
 
 import io.omnipaxos.internal.node.AbstractLifecycle;
-import io.omnipaxos.internal.node.NodeLifespan;
+import io.omnipaxos.node.OmniPaxosNode;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
@@ -14,29 +12,15 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  */
 public final class NodeCandidacy extends AbstractLifecycle {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeCandidacy.class);
+    private final NodeLifeCycle node;
 
-    private final RestartableNode node;
-    private final boolean participates;
-
-    /**
-     * Does nothing yet.
-     *
-     * @param participates whether the node stands at all; otherwise it only votes
-     */
-    public NodeCandidacy(RestartableNode node, boolean participates) {
+    public NodeCandidacy(NodeLifeCycle node) {
         this.node = node;
-        this.participates = participates;
     }
 
     @Override
     public void start() {
-        node.lifespan().ifPresent(NodeLifespan::candidacyBegins);
-        if (participates) {
-            node.stand();
-        } else {
-            LOG.info("This node votes and holds the log, but never leads: omnipaxos.participate is false");
-        }
+        node.stand();
         super.start();
     }
 
@@ -49,17 +33,21 @@ public final class NodeCandidacy extends AbstractLifecycle {
     public void stop(Runnable callback) {
         super.stop();
         // Until somebody leads, this application can still pass on what is asked of a leader.
-        CompletableFuture<Void> unused = node.handOver()
-                .thenCompose(handedOver ->
-                        handedOver ? node.takenOver() : node.takenOver().thenCompose(taken -> node.leaderDrained()))
-                .whenComplete((taken, failure) -> callback.run());
+        CompletableFuture<Void> unused =
+                node.handOver().thenCompose(this::takenOver).whenComplete((taken, failure) -> callback.run());
+    }
+
+    private CompletableFuture<Void> takenOver(boolean handedOver) {
+        OmniPaxosNode present = node.node();
+        if (present == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return handedOver ? present.takenOver() : present.takenOver().thenCompose(taken -> present.leaderDrained());
     }
 
     /** The wait for an adopted job must not delay the web server's graceful shutdown, or add to the wait of the scheduler. */
     @Override
     public int getPhase() {
-        return node.lifespan().filter(NodeLifespan::awaitsOnlyAdoptedJobs).isPresent()
-                ? ExecutorConfigurationSupport.DEFAULT_PHASE
-                : Integer.MAX_VALUE;
+        return node.awaitsOnlyAdoptedJobs() ? ExecutorConfigurationSupport.DEFAULT_PHASE : Integer.MAX_VALUE;
     }
 }

@@ -1,34 +1,32 @@
 package io.omnipaxos.spring.node;
 
 import io.omnipaxos.internal.node.AbstractLifecycle;
-import io.omnipaxos.internal.node.NodeLifespan;
 
 /**
- * Starts the node before the web server at the latest, so that peers can be answered when its port opens. Its
- * {@link NodeLifespan} may start it earlier, and ends it later.
+ * Starts the node before the web server at the latest, so that peers can be answered when its port opens. A use may start it
+ * earlier.
  */
 public final class NodeStart extends AbstractLifecycle {
 
     /** Boot starts its web servers in the phase above. */
     public static final int PHASE = Integer.MAX_VALUE - 2048 - 1;
 
-    private final RestartableNode node;
+    private final NodeLifeCycle node;
 
-    public NodeStart(RestartableNode node) {
+    public NodeStart(NodeLifeCycle node) {
         this.node = node;
     }
 
     @Override
     public void start() {
-        node.expectFirstLeader();
-        node.lifespan().ifPresentOrElse(NodeLifespan::startNode, node::start);
+        node.start();
         super.start();
     }
 
     @Override
     public void stop() {
         super.stop();
-        node.lifespan().ifPresentOrElse(NodeLifespan::suspendCallbacks, node::close);
+        node.suspendCallbacks();
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.node.AdditionalCheck;
 import io.omnipaxos.internal.prose.Escapes;
 import io.omnipaxos.internal.tenure.LeadershipView;
+import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.node.StepAsidePolicy.Check;
 import io.omnipaxos.spring.node.StepAsidePolicy.Decision;
 import io.omnipaxos.spring.node.StepAsidePolicy.Leader;
@@ -29,7 +31,8 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
 
     private static final Logger LOG = LoggerFactory.getLogger(StepAside.class);
 
-    private final RestartableNode node;
+    private final NodeLifeCycle node;
+    private final Leadership leadership;
     private final Settings settings;
     private final Supplier<Optional<String>> problem;
 
@@ -52,8 +55,13 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
     }
 
     /** @param problem returns why the application is unhealthy, and may block; null to follow the readiness state */
-    public StepAside(RestartableNode node, Settings settings, @Nullable Supplier<Optional<String>> problem) {
+    public StepAside(
+            NodeLifeCycle node,
+            Leadership leadership,
+            Settings settings,
+            @Nullable Supplier<Optional<String>> problem) {
         this.node = node;
+        this.leadership = leadership;
         this.settings = settings;
         if (problem instanceof AdditionalCheck additional) {
             this.problem = () -> readinessProblem().or(additional);
@@ -149,19 +157,31 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
             // In every interval, because an accepted offer withdraws the candidacy on another thread.
             node.setCandidate(next != Decision.NO_CANDIDATE);
             if (next == Decision.OFFER_LEADERSHIP) {
-                node.offerLeadership();
+                offerLeadership();
             }
-            node.stepAsideFromNames(!policy.isHealthy());
+            Optional.ofNullable(node.node()).ifPresent(present -> present.stepAsideFromNames(!policy.isHealthy()));
             decision = next;
         }
 
         private Leader leader() {
-            if (LeadershipView.of(node.leadership()).admitsWork()) {
+            if (LeadershipView.of(leadership).admitsWork()) {
                 return Leader.THIS_NODE;
             }
             // During its own drain the node knows no leader, but must not stand as a last resort.
-            boolean draining = node.leadership().leaseRemaining().isPresent();
-            return draining || node.leadership().leader().isPresent() ? Leader.ANOTHER_NODE : Leader.NONE;
+            boolean draining = leadership.leaseRemaining().isPresent();
+            return draining || leadership.leader().isPresent() ? Leader.ANOTHER_NODE : Leader.NONE;
+        }
+    }
+
+    /** Withdraws as soon as the offer is accepted, so that the successor cannot hand the leadership back. */
+    private void offerLeadership() {
+        OmniPaxosNode present = node.node();
+        if (present != null) {
+            CompletableFuture<Void> unused = present.offerLeadership().thenAccept(handedOver -> {
+                if (handedOver) {
+                    present.withdraw();
+                }
+            });
         }
     }
 }

@@ -34,22 +34,12 @@ public final class PropagationPostProcessor implements BeanPostProcessor, AopInf
         return bean;
     }
 
-    /**
-     * Extends the propagation to all executors that allow it, and reports the others.
-     *
-     * @deprecated Only for the library, which detects fenced work itself.
-     */
-    @Deprecated(since = "0.6.0")
+    /** Extends the propagation to all executors that allow it, and reports the others. */
     public void fencingIsUsed() {
         executors.fencingIsUsed();
     }
 
-    /**
-     * Allows those reports from now on.
-     *
-     * @deprecated Only for the library, which calls it at startup.
-     */
-    @Deprecated(since = "0.6.0")
+    /** Allows those reports from now on. */
     public void refreshed(ConfigurableListableBeanFactory beanFactory) {
         executors.refreshed(beanFactory);
     }

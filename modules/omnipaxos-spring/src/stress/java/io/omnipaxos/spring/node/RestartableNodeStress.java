@@ -34,8 +34,9 @@ public final class RestartableNodeStress {
     /** A node that is not elected, as it does not stand. */
     public abstract static class Restartable {
 
-        final RestartableNode node = new RestartableNode(() -> new OmniPaxosNode(
+        final NodeLifeCycle lifeCycle = LifeCycles.of(() -> new OmniPaxosNode(
                 SETTINGS, MemoryStorage::new, new NoTransport(), new MapStateMachine(), LeadershipListener.NONE));
+        final RestartableNode node = LifeCycles.facadeOf(lifeCycle);
         private CompletableFuture<?> appended;
 
         void append() {
@@ -44,7 +45,7 @@ public final class RestartableNodeStress {
 
         /** The answer comes on a thread of its own. */
         void answered(Z_Result result) {
-            node.close();
+            lifeCycle.end();
             result.r1 = appended.handle((done, failure) -> true)
                     .completeOnTimeout(false, 10, TimeUnit.SECONDS)
                     .join();
@@ -64,7 +65,7 @@ public final class RestartableNodeStress {
 
         @Actor
         public void start() {
-            node.start();
+            lifeCycle.start();
         }
 
         @Arbiter
@@ -80,7 +81,7 @@ public final class RestartableNodeStress {
     public static class AppendOrRestart extends Restartable {
 
         public AppendOrRestart() {
-            node.start();
+            lifeCycle.start();
         }
 
         @Actor
@@ -90,8 +91,8 @@ public final class RestartableNodeStress {
 
         @Actor
         public void restart() {
-            node.close();
-            node.start();
+            lifeCycle.end();
+            lifeCycle.start();
         }
 
         @Arbiter

@@ -32,9 +32,8 @@ class ClusterReconfigurationTests {
 
     private final OmniPaxosNode running = mock(OmniPaxosNode.class);
     private final NodeStatus status = mock(NodeStatus.class);
-    private final RestartableNode node = new RestartableNode(() -> running);
     private final PeerUrls urls = pid -> pid == 3 || pid > 9 ? null : URI.create("http://node-" + pid + ":8080");
-    private final ClusterReconfiguration reconfiguration = new ClusterReconfiguration(node, urls);
+    private final ClusterReconfiguration reconfiguration = new ClusterReconfiguration(() -> running, urls);
     private final CompletableFuture<ClusterConfiguration> result = new CompletableFuture<>();
 
     @BeforeEach
@@ -42,7 +41,6 @@ class ClusterReconfigurationTests {
         given(status.configuration()).willReturn(ClusterConfiguration.majority(1, List.of(1L, 2L, 3L)));
         given(running.status()).willReturn(status);
         given(running.reconfigure(any())).willReturn(result);
-        node.start();
     }
 
     @Test
@@ -100,10 +98,9 @@ class ClusterReconfigurationTests {
 
     @Test
     void refusesBeforeTheStart() {
-        RestartableNode notStarted = new RestartableNode(() -> running);
 
         CompletableFuture<ClusterConfiguration> answer =
-                new ClusterReconfiguration(notStarted, urls).reconfigure(Set.of(1L), Map.of());
+                new ClusterReconfiguration(() -> null, urls).reconfigure(Set.of(1L), Map.of());
 
         assertRefused(answer, "this node has not started yet");
     }

@@ -30,7 +30,8 @@ import org.springframework.context.support.GenericApplicationContext;
 class NodeLifecycleTests {
 
     private final List<OmniPaxosNode> made = new ArrayList<>();
-    private final RestartableNode node = new RestartableNode(this::make);
+    private final NodeLifeCycle lifeCycle = LifeCycles.of(this::make);
+    private final RestartableNode node = LifeCycles.facadeOf(lifeCycle);
 
     private OmniPaxosNode make() {
         OmniPaxosNode next = mock(OmniPaxosNode.class);
@@ -44,6 +45,13 @@ class NodeLifecycleTests {
     void makesNoNodeBeforeTheStart() {
         assertThat(node.status()).isEmpty();
         assertThat(node.leadership().isLeader()).isFalse();
+        assertThat(made).isEmpty();
+    }
+
+    @Test
+    void refusesCallsAfterItsEnd() {
+        lifeCycle.end();
+
         assertThat(node.append(new byte[0])).isCompletedExceptionally();
         assertThat(node.readBarrier()).isCompletedExceptionally();
         assertThat(made).isEmpty();
@@ -53,8 +61,8 @@ class NodeLifecycleTests {
     void startsBeforeTheWebServerAndStandsAfterIt() {
         int webServer = Integer.MAX_VALUE - 2048;
 
-        assertThat(new NodeStart(node).getPhase()).isLessThan(webServer);
-        assertThat(new NodeCandidacy(node, true).getPhase()).isGreaterThan(webServer);
+        assertThat(new NodeStart(lifeCycle).getPhase()).isLessThan(webServer);
+        assertThat(new NodeCandidacy(lifeCycle).getPhase()).isGreaterThan(webServer);
     }
 
     @Test
@@ -87,7 +95,7 @@ class NodeLifecycleTests {
     @Test
     void keepsItsLeadershipObjectOverStarts() {
         FakeLeadership leadership = new FakeLeadership().lead(42);
-        node.start();
+        start();
         given(made.get(0).leadership()).willReturn(leadership);
 
         assertThat(node.leadership().isLeader()).isTrue();
@@ -103,7 +111,7 @@ class NodeLifecycleTests {
         FakeLeadership present = new FakeLeadership().lead(43);
 
         leadership.run(token -> {
-            node.close();
+            lifeCycle.end();
             former.withoutLeader();
             start(present);
 
@@ -124,7 +132,7 @@ class NodeLifecycleTests {
         start(new FakeLeadership().lead(42));
         leadership.run(token -> leadership.run(nested -> {}));
 
-        node.close();
+        lifeCycle.end();
         start(new FakeLeadership().lead(43));
 
         assertThat(leadership.<Long>call(token -> leadership.fencingToken())).isEqualTo(43);
@@ -132,15 +140,20 @@ class NodeLifecycleTests {
         then(made.get(1)).should().append(any());
     }
 
+    private void start() {
+        lifeCycle.start();
+        lifeCycle.stand();
+    }
+
     private FakeLeadership start(FakeLeadership leadership) {
-        node.start();
+        start();
         given(made.get(made.size() - 1).leadership()).willReturn(leadership);
         return leadership;
     }
 
     @Test
     void handsAppendsToThePresentNode() {
-        node.start();
+        start();
         CompletableFuture<Committed> answer = new CompletableFuture<>();
         given(made.get(0).append(any())).willReturn(answer);
 
@@ -152,7 +165,7 @@ class NodeLifecycleTests {
         OmniPaxosNode broken = mock(OmniPaxosNode.class);
         willThrow(new IllegalStateException("no storage")).given(broken).start();
 
-        assertThatIllegalStateException().isThrownBy(new RestartableNode(() -> broken)::start);
+        assertThatIllegalStateException().isThrownBy(LifeCycles.of(() -> broken)::start);
 
         then(broken).should().close();
     }
@@ -162,22 +175,21 @@ class NodeLifecycleTests {
         OmniPaxosNode broken = mock(OmniPaxosNode.class);
         willThrow(new NoClassDefFoundError("a/web/Server")).given(broken).start();
 
-        Assertions.assertThatExceptionOfType(NoClassDefFoundError.class)
-                .isThrownBy(new RestartableNode(() -> broken)::start);
+        Assertions.assertThatExceptionOfType(NoClassDefFoundError.class).isThrownBy(LifeCycles.of(() -> broken)::start);
 
         then(broken).should().close();
     }
 
     @Test
     void waitsForTheHandOverWithoutBlocking() {
-        node.start();
+        start();
         CompletableFuture<Boolean> handOver = new CompletableFuture<>();
         given(made.get(0).handOver()).willReturn(handOver);
         CompletableFuture<Void> takenOver = new CompletableFuture<>();
         given(made.get(0).takenOver()).willReturn(takenOver);
         AtomicBoolean stopped = new AtomicBoolean();
 
-        new NodeCandidacy(node, true).stop(() -> stopped.set(true));
+        new NodeCandidacy(lifeCycle).stop(() -> stopped.set(true));
 
         assertThat(stopped).isFalse();
         handOver.complete(true);
@@ -188,9 +200,9 @@ class NodeLifecycleTests {
 
     @Test
     void goesOnAdmittingWhenAChildContextCloses() {
-        node.start();
+        start();
 
-        new AdmissionEnd(node, new GenericApplicationContext())
+        new AdmissionEnd(lifeCycle, new GenericApplicationContext())
                 .onApplicationEvent(new ContextClosedEvent(new GenericApplicationContext()));
 
         then(made.get(0)).should(never()).stopAdmitting();
@@ -225,10 +237,12 @@ class NodeLifecycleTests {
 
     private GenericApplicationContext context() {
         GenericApplicationContext context = new GenericApplicationContext();
-        context.registerBean(RestartableNode.class, () -> node);
-        context.registerBean(NodeCandidacy.class, () -> new NodeCandidacy(node, true));
-        context.registerBean(NodeStart.class, () -> new NodeStart(node));
-        context.registerBean(AdmissionEnd.class, () -> new AdmissionEnd(node, context));
+        context.registerBean(NodeSource.class, () -> NodeSource.of(this::make, List.of()));
+        NodeLifeCycle own = LifeCycles.in(context.getBeanFactory());
+        context.registerBean(NodeEnd.class, () -> new NodeEnd(own, context));
+        context.registerBean(NodeCandidacy.class, () -> new NodeCandidacy(own));
+        context.registerBean(NodeStart.class, () -> new NodeStart(own));
+        context.registerBean(AdmissionEnd.class, () -> new AdmissionEnd(own, context));
         return context;
     }
 }

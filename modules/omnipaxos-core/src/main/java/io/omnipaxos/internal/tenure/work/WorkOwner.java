@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.tenure.work;
 
-import io.omnipaxos.internal.token.TokenRenewal;
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
 import java.util.Collection;
@@ -10,9 +9,17 @@ import java.util.concurrent.CompletableFuture;
  * The leadership that has admitted a piece of work. Work reaches it through {@link AdmittedWork#owner}, which also works behind a decorator
  * and after a restart of the node. The defaults describe a leadership without handovers and callbacks. Thread-safe.
  */
-public interface WorkOwner extends TokenRenewal {
+public interface WorkOwner {
 
     WorkOwner NONE = token -> CompletableFuture.completedFuture(false);
+
+    /**
+     * Drains the work of a token, and continues with a higher one by a handover to the same node. Does nothing if the token has already
+     * ended. Jobs use it to fence a hung run, and to take a job from another leadership whose token was higher.
+     *
+     * @return completes with true when the token has ended, or with false if no handover is possible now
+     */
+    CompletableFuture<Boolean> renew(long token);
 
     /** Called once for each {@code Admissions}, with a live view of its running work. Returns the key under which threads bind that work. */
     default WorkContext.Key<AdmittedWork> attach(Collection<? extends AdmittedWork> running) {

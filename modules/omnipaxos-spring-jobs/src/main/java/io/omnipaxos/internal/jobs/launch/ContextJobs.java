@@ -11,7 +11,6 @@ public final class ContextJobs {
     private ContextJobs() {}
 
     /** Returns null if the context keeps no run records, or has a mock in place of {@link ScheduledJobs}. */
-    @SuppressWarnings("deprecation")
     public static @Nullable NodeJobs in(BeanFactory beans) {
         ScheduledJobs facade = beans.getBeanProvider(ScheduledJobs.class).getIfAvailable();
         return facade == null ? null : facade.node();

@@ -1,4 +1,4 @@
-package io.omnipaxos.internal.node;
+package io.omnipaxos.spring.node;
 
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.OmniPaxosNode;
