@@ -24,8 +24,8 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.fixtures.Repository;
+import io.omnipaxos.internal.admission.Admissions;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.node.OmniPaxosNode;
 import java.util.HashMap;
@@ -49,30 +49,45 @@ class ArchitectureTest {
 
     /** From left to right. A package may use those of the sets before its own, and its own subpackages. */
     private static final List<Set<String>> ORDER = List.of(
-            Set.of("internal.prose", "internal.timing"),
-            Set.of("backup", "cbor", "cluster", "internal.concurrent", "internal.heap"),
+            Set.of("internal.prose", "internal.timing", "internal.storage.checks"),
+            Set.of("backup", "internal.cbor", "cluster", "internal.concurrent", "internal.heap"),
             Set.of("internal.directory"),
             Set.of("log"),
             Set.of("message", "internal.workload"),
-            Set.of("wire"),
+            Set.of("internal.wire"),
             Set.of("effect"),
-            Set.of("election", "lease", "replication"),
+            Set.of("internal.effect"),
+            Set.of("election", "lease"),
+            Set.of("internal.election", "internal.lease", "internal.replication", "internal.identity"),
             Set.of("replica"),
+            Set.of("internal.storage.file"),
             Set.of("storage", "transport", "statemachine", "leadership"),
-            Set.of("internal.keys", "internal.service", "internal.slots"),
+            Set.of("internal.keys", "internal.service", "internal.slots", "internal.storage"),
             Set.of("internal.tenure.work"),
-            Set.of("apply", "admission", "lock"),
-            Set.of("database"),
-            Set.of("node"),
+            Set.of("internal.apply", "internal.admission", "lock"),
+            Set.of("node", "service"),
             Set.of("internal.tenure", "internal.grant"),
             Set.of("internal.runtime"),
             Set.of("internal.embedded", "internal.database"),
-            Set.of("service", "memorylog"),
-            Set.of("coordination"),
+            Set.of("internal.service.job", "internal.service.map", "internal.service.session", "internal.memorylog"),
+            Set.of("internal.coordination"),
             Set.of(""));
 
     private static final Set<String> PURE = Set.of(
-            "cbor", "cluster", "log", "message", "wire", "effect", "election", "lease", "replication", "replica");
+            "cluster",
+            "log",
+            "message",
+            "effect",
+            "election",
+            "lease",
+            "replica",
+            "internal.cbor",
+            "internal.wire",
+            "internal.effect",
+            "internal.election",
+            "internal.lease",
+            "internal.replication",
+            "internal.identity");
 
     @ArchTest
     static final ArchRule packages_use_only_what_is_left_of_them =
@@ -113,26 +128,24 @@ class ArchitectureTest {
             .resideInAnyPackage(ROOT + "..", "java..", "org.jspecify..", "org.slf4j..")
             .allowEmptyShould(true);
 
-    /** The results and exceptions of the log interface were released in the node's package. */
     @ArchTest
     static final ArchRule services_know_only_the_log_interface = classes()
             .that()
-            .resideInAPackage(ROOT + ".service..")
+            .resideInAPackage(ROOT + "..service..")
             .should()
             .onlyDependOnClassesThat(describe("are the log interface, or independent of any log", type -> {
                 JavaClass target = type.getBaseComponentType();
                 return !isOurs(target)
-                        || Set.of("service", "internal.service", "internal.keys", "statemachine", "cbor")
-                                .contains(area(target))
+                        || area(target).matches("service|internal.service.*|internal.keys|statemachine|internal.cbor")
                         || target.getName()
                                 .matches(
-                                        ".*[.](apply[.](Services?|Session|SessionState)|log[.]Command|node[.](ServiceLog|Committed|AppendException.*))");
+                                        ".*[.](apply[.](Services?|Session|SessionState)|log[.]Command|runtime[.]ServiceLog|node[.](Committed|AppendException.*))");
             }));
 
     @ArchTest
     static final ArchRule services_are_deterministic = noClasses()
             .that()
-            .resideInAPackage(ROOT + ".service..")
+            .resideInAPackage(ROOT + "..service..")
             .should()
             .accessTargetWhere(readsTimeOrRandomness())
             .orShould()
@@ -142,18 +155,17 @@ class ArchitectureTest {
     static final ArchRule applying_and_admission_do_not_know_the_protocol = noClasses()
             .that()
             .resideInAnyPackage(
-                    ROOT + ".apply",
-                    ROOT + ".admission",
-                    ROOT + ".memorylog",
-                    ROOT + ".database",
+                    ROOT + ".internal.apply",
+                    ROOT + ".internal.admission",
+                    ROOT + ".internal.memorylog",
                     ROOT + ".internal.grant",
                     ROOT + ".internal.tenure..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
                     ROOT + ".replica",
-                    ROOT + ".replication",
-                    ROOT + ".election..",
+                    ROOT + ".internal.replication",
+                    ROOT + "..election..",
                     ROOT + ".message",
                     ROOT + ".transport");
 
@@ -163,23 +175,23 @@ class ArchitectureTest {
             .resideInAnyPackage(ROOT + ".internal.runtime", ROOT + ".internal.database")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(ROOT + ".replica", ROOT + ".replication", ROOT + ".election..");
+            .resideInAnyPackage(ROOT + ".replica", ROOT + ".internal.replication", ROOT + "..election..");
 
     /** So no caller, from an annotation down to the runtime, can depend on the mode. */
     @ArchTest
     static final ArchRule only_the_facade_chooses_a_log = noClasses()
             .that(not(isTheFacade()))
             .and()
-            .resideOutsideOfPackages(ROOT + ".internal.embedded", ROOT + ".internal.database", ROOT + ".database")
+            .resideOutsideOfPackages(ROOT + ".internal.embedded", ROOT + ".internal.database")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(ROOT + ".internal.embedded", ROOT + ".internal.database", ROOT + ".database");
+            .resideInAnyPackage(ROOT + ".internal.embedded", ROOT + ".internal.database");
 
     /** Whatever ends work, waits for it or calls a listener would be another copy of the life cycle. */
     @ArchTest
     static final ArchRule leaderships_share_one_life_cycle = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT + ".internal.tenure", ROOT + ".admission")
+            .resideOutsideOfPackages(ROOT + ".internal.tenure", ROOT + ".internal.admission")
             .should()
             .accessTargetWhere(describe(
                     "drains, interrupts or notifies",
@@ -189,7 +201,7 @@ class ArchitectureTest {
                                     && Set.of("<init>", "drained", "interruptRunning", "cancelRunning")
                                             .contains(access.getName())));
 
-    /** It was released in the package of the node's public types, and assembles the packages that use them. */
+    /** It is in the package of the node's public types, and assembles the packages that use them. */
     private static DescribedPredicate<JavaClass> isTheFacade() {
         return JavaClass.Predicates.belongToAnyOf(OmniPaxosNode.class);
     }

@@ -27,8 +27,11 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.fixtures.Repository;
+import io.omnipaxos.internal.node.NodeFactory;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.reflection.NonPublicMember;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.leadership.Leader;
@@ -37,9 +40,8 @@ import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.OmniPaxosNode;
-import io.omnipaxos.service.job.JobService;
-import io.omnipaxos.spring.node.NodeFactory;
-import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.spring.actuate.ActionDescription;
+import io.omnipaxos.spring.node.ClusterReconfiguration;
 import java.time.Clock;
 import java.util.List;
 import java.util.Random;
@@ -54,12 +56,15 @@ class ArchitectureTests {
 
     private static final String JOBS = "io.omnipaxos.internal.jobs";
 
-    /** The jobs use the released values of the facades that they implement. */
+    /** A feature uses the public values of the facade that it implements. */
     @ArchTest
     static final ArchRule packagesHaveNoCycles = slices().matching("io.omnipaxos.(**)")
             .should()
             .beFreeOfCycles()
-            .ignoreDependency(resideInAPackage(JOBS + ".."), resideInAPackage("io.omnipaxos.spring.scheduling"));
+            .ignoreDependency(resideInAPackage(JOBS + ".."), resideInAPackage("io.omnipaxos.spring.scheduling"))
+            .ignoreDependency(
+                    belongToAnyOf(ActionDescription.class, ClusterReconfiguration.class),
+                    resideInAPackage("io.omnipaxos.internal.."));
 
     @ArchTest
     static final ArchRule jobPackagesDependDownward = CompositeArchRule.of(List.of(
@@ -86,6 +91,7 @@ class ArchitectureTests {
             .onlyDependOnClassesThat(resideInAnyPackage(
                             JOBS + ".engine",
                             "io.omnipaxos.service.job",
+                            "io.omnipaxos.internal.service.job",
                             "java.lang",
                             "java.time",
                             "java.time.zone",
@@ -152,15 +158,14 @@ class ArchitectureTests {
             .that()
             .resideInAnyPackage(
                     "io.omnipaxos.spring",
-                    "io.omnipaxos.spring.callback..",
-                    "io.omnipaxos.spring.guard..",
+                    "io.omnipaxos.internal.callback..",
+                    "io.omnipaxos.internal.guard..",
                     "io.omnipaxos.spring.integration..",
                     "io.omnipaxos.spring.jdbc..",
-                    "io.omnipaxos.spring.lifecycle..",
-                    "io.omnipaxos.spring.names..",
-                    "io.omnipaxos.spring.propagation..",
+                    "io.omnipaxos.internal.adapters..",
+                    "io.omnipaxos..propagation..",
                     "io.omnipaxos.spring.scheduling..",
-                    "io.omnipaxos.spring.scope..",
+                    "io.omnipaxos.internal.scope..",
                     "io.omnipaxos.spring.shedlock..",
                     "io.omnipaxos.spring.state..",
                     "io.omnipaxos.internal.checks..",
@@ -168,8 +173,8 @@ class ArchitectureTests {
                     "io.omnipaxos.internal.lifecycle..",
                     "io.omnipaxos.internal.locks..",
                     "io.omnipaxos.internal.fencing..",
-                    "io.omnipaxos.internal.guard..",
-                    "io.omnipaxos.internal.jdbc..",
+                    "io.omnipaxos.internal.call..",
+                    "io.omnipaxos.internal.jdbc",
                     "io.omnipaxos.internal.once..",
                     "io.omnipaxos.internal.timers..",
                     "io.omnipaxos.internal.transaction..",
@@ -178,6 +183,7 @@ class ArchitectureTests {
             .dependOnClassesThat(resideInAnyPackage(
                             "io.omnipaxos.spring.autoconfigure..",
                             "io.omnipaxos..database..",
+                            "io.omnipaxos.internal.jdbc.log..",
                             "io.omnipaxos..embedded..",
                             "io.omnipaxos..http..",
                             "io.omnipaxos..memorylog..",
@@ -196,10 +202,10 @@ class ArchitectureTests {
     @ArchTest
     static final ArchRule onlyTheTransportUsesHttpCore = noClasses()
             .that()
-            .resideOutsideOfPackage("io.omnipaxos.spring.http..")
+            .resideOutsideOfPackages("io.omnipaxos.internal.http..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.apache.hc..", "io.omnipaxos.spring.http.core5..");
+            .resideInAnyPackage("org.apache.hc..", "io.omnipaxos.internal.http.core5..");
 
     /** The public checks have side effects. The test kit and Spring Integration's context make them on the application's behalf. */
     @ArchTest
@@ -221,7 +227,7 @@ class ArchitectureTests {
     static final ArchRule oneClassAccessesNonPublicMembers = noClasses()
             .that(not(belongToAnyOf(NonPublicMember.class)))
             .and()
-            .doNotHaveFullyQualifiedName("io.omnipaxos.spring.callback.Callback")
+            .doNotHaveFullyQualifiedName("io.omnipaxos.internal.callback.Callback")
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(nameMatching(
                     "(make|set|trySet)Accessible|privateLookupIn|forDirectFieldAccess|initDirectFieldAccess")))

@@ -166,7 +166,7 @@ class BundleTests {
     @Test
     void transportContainsTheNoticeOfTheShadedLibrary() throws IOException {
         assertThat(text(file(TRANSPORT, ".jar"), "META-INF/NOTICE"))
-                .contains("io.omnipaxos.spring.http.core5", "Apache HttpComponents Core HTTP/1.1", "Copyright");
+                .contains("io.omnipaxos.internal.http.core5", "Apache HttpComponents Core HTTP/1.1", "Copyright");
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.omnipaxos.benchmarks.jobs;
 
-import io.omnipaxos.node.ServiceLog;
-import io.omnipaxos.service.job.JobCommand;
-import io.omnipaxos.service.job.JobService;
+import io.omnipaxos.internal.runtime.ServiceLog;
+import io.omnipaxos.internal.service.job.JobCommand;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;

@@ -1,14 +1,14 @@
 package io.omnipaxos.benchmarks.micro;
 
-import io.omnipaxos.cbor.CborWriter;
 import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.internal.cbor.CborWriter;
+import io.omnipaxos.internal.wire.MessageReader;
+import io.omnipaxos.internal.wire.MessageWriter;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage.AcceptDecide;
-import io.omnipaxos.wire.MessageReader;
-import io.omnipaxos.wire.MessageWriter;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;

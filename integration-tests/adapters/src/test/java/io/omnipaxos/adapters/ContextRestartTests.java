@@ -4,9 +4,9 @@ import static io.omnipaxos.adapters.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.omnipaxos.internal.adapters.LeaderLifecycles;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.LeaderOnly;
-import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.test.TestLeadership;
 import java.time.Duration;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.omnipaxos.adapters;
 import static io.omnipaxos.adapters.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.adapters.LeaderLifecycles;
 import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.LeaderOnly;
-import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
 import io.omnipaxos.spring.test.TestLeadership;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.memorylog.MemoryLog;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
-import io.omnipaxos.memorylog.MemoryLog;
 import io.omnipaxos.spring.integration.OmniPaxosLeaderInitiator;
 import io.omnipaxos.spring.integration.OmniPaxosLockRegistry;
 import io.omnipaxos.spring.test.TestLeadership;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.support.Application;
+import com.example.support.Member;
 import com.example.support.Program;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.NodeStatus;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.util.ArrayList;
@@ -103,11 +103,11 @@ class MembershipProgram {
     }
 
     private void awaitInSync(long pid) {
-        await("node " + pid + " in sync").until(nodes.get(pid).getBean(RestartableNode.class)::isInSync);
+        await("node " + pid + " in sync").until(Member.in(nodes.get(pid))::isInSync);
     }
 
     private Optional<ClusterConfiguration> configuration(long pid) {
-        return nodes.get(pid).getBean(RestartableNode.class).status().map(NodeStatus::configuration);
+        return Member.in(nodes.get(pid)).status().map(NodeStatus::configuration);
     }
 
     private void write(long pid, String key) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.support.Application;
+import com.example.support.Member;
 import com.example.support.Program;
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.spring.LeaderOnly;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +130,7 @@ class SlowReadmissionProgram {
     }
 
     private boolean isInSync(int pid) {
-        return nodes.get(pid).getBean(RestartableNode.class).isInSync();
+        return Member.in(nodes.get(pid)).isInSync();
     }
 
     @Application(modules = {})

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.example.support.Application;
 import com.example.support.Journal;
+import com.example.support.Member;
 import com.example.support.Node;
 import com.example.support.Program;
 import com.example.support.Work;
@@ -15,7 +16,6 @@ import io.omnipaxos.log.Command;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.RunOnceTasks;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.state.MapChange;
 import io.omnipaxos.spring.state.MapEntries;
 import io.omnipaxos.spring.state.MapListener;
@@ -100,7 +100,7 @@ class StateProgram extends Program {
     void stateAndCompletedWorkSurviveARestart() {
         map(cluster.first(), "quotas").put("north", 5L);
         assertThat(add(cluster.first(), 2)).isEqualTo(2);
-        cluster.first().bean(RestartableNode.class).snapshot().join();
+        Member.in(cluster.first().context()).snapshot();
         assertThat(add(cluster.second(), 3)).isEqualTo(5);
         createIndex(cluster.first());
 

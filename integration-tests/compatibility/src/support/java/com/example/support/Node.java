@@ -6,7 +6,6 @@ import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.List;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -19,7 +18,7 @@ public record Node(int number, ConfigurableApplicationContext context) {
     }
 
     public long pid() {
-        return bean(RestartableNode.class).status().orElseThrow().pid();
+        return Member.in(context).status().orElseThrow().pid();
     }
 
     public String url() {

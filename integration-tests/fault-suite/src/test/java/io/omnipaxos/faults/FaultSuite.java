@@ -1,6 +1,5 @@
 package io.omnipaxos.faults;
 
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.check.Rule;
 import io.omnipaxos.faults.cluster.Cluster;
@@ -10,6 +9,7 @@ import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.History;
 import io.omnipaxos.faults.history.HistoryReader;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.internal.apply.Services;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

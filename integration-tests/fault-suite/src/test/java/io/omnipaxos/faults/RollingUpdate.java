@@ -1,11 +1,11 @@
 package io.omnipaxos.faults;
 
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.faults.cluster.Target;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.workload.SparseLocks;
+import io.omnipaxos.internal.apply.Services;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

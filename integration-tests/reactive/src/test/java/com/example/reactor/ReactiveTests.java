@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.internal.guard.LeaderOnlyCalls;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import io.omnipaxos.spring.test.AutoConfigureTestLeadership;
 import io.omnipaxos.spring.test.CallbackError;

@@ -9,7 +9,7 @@ import io.omnipaxos.node.AppendException
 import io.omnipaxos.node.NodeSettings
 import io.omnipaxos.spring.LeaderOnly
 import io.omnipaxos.spring.OnLeaderElected
-import io.omnipaxos.spring.guard.LeaderOnlyCalls
+import io.omnipaxos.internal.guard.LeaderOnlyCalls
 import io.omnipaxos.spring.propagation.WorkContextElement
 import io.omnipaxos.spring.state.ReplicatedMaps
 import io.omnipaxos.spring.test.AutoConfigureTestLeadership

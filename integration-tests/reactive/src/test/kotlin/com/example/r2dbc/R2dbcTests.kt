@@ -1,7 +1,7 @@
 package com.example.r2dbc
 
 import com.example.support.R2dbcTransactions
-import io.omnipaxos.coordination.Coordinator
+import io.omnipaxos.internal.coordination.Coordinator
 import io.omnipaxos.fixtures.PostgresServer
 import io.omnipaxos.leadership.Leadership
 import io.omnipaxos.leadership.Leaderships

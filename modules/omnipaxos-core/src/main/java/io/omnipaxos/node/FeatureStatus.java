@@ -1,6 +1,6 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.internal.directory.LibraryVersion;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

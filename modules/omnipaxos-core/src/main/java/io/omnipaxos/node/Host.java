@@ -1,8 +1,8 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.admission.LeaseClock;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.admission.LeaseClock;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;

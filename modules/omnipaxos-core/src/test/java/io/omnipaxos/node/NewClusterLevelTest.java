@@ -2,10 +2,10 @@ package io.omnipaxos.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.apply.Journal;
-import io.omnipaxos.apply.Service;
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.apply.Journal;
+import io.omnipaxos.internal.apply.Service;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.internal.service.FeatureLevelAware;
 import io.omnipaxos.leadership.LeadershipListener;

@@ -3,8 +3,8 @@ package io.omnipaxos.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.effect.WriteBatch;
+import io.omnipaxos.internal.storage.ForwardingStorage;
 import io.omnipaxos.statemachine.StateMachine;
-import io.omnipaxos.storage.ForwardingStorage;
 import io.omnipaxos.storage.Storage;
 import io.omnipaxos.storage.StorageException;
 import io.omnipaxos.storage.memory.MemoryStorage;

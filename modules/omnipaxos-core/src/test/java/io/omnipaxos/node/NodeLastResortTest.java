@@ -2,11 +2,11 @@ package io.omnipaxos.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.coordination.CoordinationSettings;
-import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.database.MemoryTables;
+import io.omnipaxos.internal.apply.Services;
+import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.database.MemoryTables;
 import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;

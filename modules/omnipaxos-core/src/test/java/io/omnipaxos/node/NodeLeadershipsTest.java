@@ -1,14 +1,14 @@
 package io.omnipaxos.node;
 
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.coordination.CoordinationSettings;
-import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.database.DatabaseException;
-import io.omnipaxos.database.LogTables;
-import io.omnipaxos.database.MemoryTables;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.fixtures.LeadershipContract;
+import io.omnipaxos.internal.apply.Services;
+import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.database.DatabaseException;
+import io.omnipaxos.internal.database.LogTables;
+import io.omnipaxos.internal.database.MemoryTables;
 import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeadershipListener;

@@ -3,8 +3,8 @@ package io.omnipaxos.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.omnipaxos.apply.SnapshotSource;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.apply.SnapshotSource;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.storage.StorageException;
 import java.util.Arrays;

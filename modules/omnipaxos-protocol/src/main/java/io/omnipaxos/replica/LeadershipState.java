@@ -2,11 +2,11 @@ package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
-import io.omnipaxos.effect.EffectsBuilder;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.effect.Notice;
-import io.omnipaxos.lease.HeldLease;
-import io.omnipaxos.lease.QuorumContact;
+import io.omnipaxos.internal.effect.EffectsBuilder;
+import io.omnipaxos.internal.lease.HeldLease;
+import io.omnipaxos.internal.lease.QuorumContact;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
-import io.omnipaxos.effect.EffectsBuilder;
 import io.omnipaxos.effect.SnapshotPart;
+import io.omnipaxos.internal.effect.EffectsBuilder;
+import io.omnipaxos.internal.replication.ReplicaLog;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.message.LearningMessage.Decided;
 import io.omnipaxos.message.LearningMessage.Fetch;
 import io.omnipaxos.message.LearningMessage.SnapshotPiece;
-import io.omnipaxos.replication.ReplicaLog;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

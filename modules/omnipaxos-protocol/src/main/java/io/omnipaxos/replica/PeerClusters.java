@@ -2,8 +2,11 @@ package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.ClusterIdentity;
+import io.omnipaxos.internal.identity.BootstrapRules;
+import io.omnipaxos.internal.identity.Clearance;
+import io.omnipaxos.internal.identity.Clearance.Level;
+import io.omnipaxos.internal.identity.StoredIdentity;
 import io.omnipaxos.message.LearningMessage.Handshake;
-import io.omnipaxos.replica.Clearance.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

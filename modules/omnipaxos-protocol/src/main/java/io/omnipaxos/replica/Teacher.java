@@ -1,13 +1,13 @@
 package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.internal.replication.ReplicaLog;
 import io.omnipaxos.log.LogReader;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.message.LearningMessage;
 import io.omnipaxos.message.LearningMessage.Decided;
 import io.omnipaxos.message.LearningMessage.Fetch;
 import io.omnipaxos.message.LearningMessage.SnapshotPiece;
-import io.omnipaxos.replication.ReplicaLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

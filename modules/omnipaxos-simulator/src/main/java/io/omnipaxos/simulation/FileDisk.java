@@ -1,10 +1,12 @@
 package io.omnipaxos.simulation;
 
+import io.omnipaxos.internal.simulation.SimulatedFile;
+import io.omnipaxos.internal.simulation.SimulatedFileSystem;
+import io.omnipaxos.internal.storage.file.FileLayer;
+import io.omnipaxos.internal.storage.file.OpenFile;
 import io.omnipaxos.storage.Storage;
-import io.omnipaxos.storage.file.FileLayer;
 import io.omnipaxos.storage.file.FileStorage;
 import io.omnipaxos.storage.file.FileStorageSettings;
-import io.omnipaxos.storage.file.OpenFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

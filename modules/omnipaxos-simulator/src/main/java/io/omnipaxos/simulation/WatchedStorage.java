@@ -2,8 +2,8 @@ package io.omnipaxos.simulation;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.WriteBatch;
+import io.omnipaxos.internal.storage.ForwardingStorage;
 import io.omnipaxos.log.LogEntry;
-import io.omnipaxos.storage.ForwardingStorage;
 import io.omnipaxos.storage.SnapshotWriter;
 import io.omnipaxos.storage.Storage;
 import java.util.List;

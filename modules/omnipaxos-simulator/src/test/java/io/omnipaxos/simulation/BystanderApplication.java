@@ -2,9 +2,9 @@ package io.omnipaxos.simulation;
 
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
-import io.omnipaxos.apply.Service;
-import io.omnipaxos.coordination.CoordinationSettings;
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.apply.Service;
+import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.internal.tenure.LocalLeadership;

@@ -2,10 +2,10 @@ package io.omnipaxos.simulation;
 
 import static io.omnipaxos.simulation.Clusters.timeouts;
 
-import io.omnipaxos.apply.Service;
-import io.omnipaxos.coordination.CoordinationSettings;
-import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.coordination.OlderRelease;
+import io.omnipaxos.internal.apply.Service;
+import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.OlderRelease;
 import io.omnipaxos.internal.heap.HeapBudget;
 import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.leadership.LeaderChange;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.coordination.CoordinationSettings;
-import io.omnipaxos.coordination.Placement;
+import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.Placement;
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.tenure.work.AdmittedWork;

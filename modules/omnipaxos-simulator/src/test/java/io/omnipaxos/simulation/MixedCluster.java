@@ -1,8 +1,8 @@
 package io.omnipaxos.simulation;
 
-import io.omnipaxos.apply.Journal;
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.apply.Journal;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;

@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.QuietNodes;
-import io.omnipaxos.coordination.CoordinationSettings;
-import io.omnipaxos.coordination.Placement;
+import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.Placement;
+import io.omnipaxos.internal.service.session.SessionTable;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.log.Command;
-import io.omnipaxos.service.session.SessionTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

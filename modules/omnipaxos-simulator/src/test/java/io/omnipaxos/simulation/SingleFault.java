@@ -5,7 +5,7 @@ import static io.omnipaxos.simulation.Clusters.timeouts;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
-import io.omnipaxos.coordination.SessionWorkload;
+import io.omnipaxos.internal.coordination.SessionWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The manual's list of types agrees with the sources, the Javadoc and the examples. */
+/** The manual's list of packages agrees with the sources and the examples. */
 class ApiPageTests {
 
     private static final List<String> publicTypes = new ArrayList<>();
@@ -34,22 +34,12 @@ class ApiPageTests {
     }
 
     @Test
-    void everyEntryNamesAPublicType() {
-        assertThat(page.entries())
-                .isNotEmpty()
-                .allMatch(entry -> publicTypes.stream().anyMatch(entry.asMatchPredicate()));
-    }
-
-    @Test
-    void theJavadocHasExactlyTheListedTypes() throws IOException {
-        Pattern included =
-                Pattern.compile(String.join("|", find("<source>%regex\\[(.*)]</source>", Repository.file("pom.xml"))));
-
-        assertThat(publicTypes)
-                .filteredOn(type -> page.covers(type)
-                        != included.matcher(type.replace('.', '/') + ".java").matches())
-                .as("Types that are in only one of %s and the sourceFileIncludes of pom.xml", ApiPage.PATH)
-                .isEmpty();
+    void thePageListsExactlyThePackagesWithPublicTypesThatAreNotInternal() {
+        assertThat(publicTypes.stream()
+                        .filter(type -> !type.startsWith("io.omnipaxos.internal."))
+                        .map(type -> type.substring(0, type.lastIndexOf('.')))
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(page.packages());
     }
 
     @Test

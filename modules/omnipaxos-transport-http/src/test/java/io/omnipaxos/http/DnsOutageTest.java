@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.http.Nodes.Inbox;
 import io.omnipaxos.http.server.PeerServer;
+import io.omnipaxos.internal.http.connection.HostLookup;
 import io.omnipaxos.message.Envelope;
-import io.omnipaxos.spring.http.HostLookup;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -99,7 +99,7 @@ class DnsOutageTest {
 
     private void listenOn(String address) throws UnknownHostException {
         PeerServer previous = server;
-        server = new PeerServer(two.endpoint(), 0, InetAddress.getByName(address));
+        server = new PeerServer(two, 0, InetAddress.getByName(address));
         server.open();
         url = URI.create("http://node-2.test:" + server.port());
         if (previous != null) {

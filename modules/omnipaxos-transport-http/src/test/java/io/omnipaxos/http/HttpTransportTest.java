@@ -390,7 +390,7 @@ class HttpTransportTest {
         HttpTransport transport = new HttpTransport(
                 Nodes.patient(settings), addresses::get, advertisedUrl == null ? null : URI.create(advertisedUrl));
         transport.members(Nodes.members(1L, 2L, 3L));
-        PeerServer server = new PeerServer(transport.endpoint(), port);
+        PeerServer server = new PeerServer(transport, port);
         server.open();
         transport.start(inbox);
         addresses.put(settings.pid(), URI.create("http://127.0.0.1:" + server.port()));

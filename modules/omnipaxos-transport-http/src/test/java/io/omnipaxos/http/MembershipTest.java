@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.http.Nodes.Inbox;
-import io.omnipaxos.http.client.MembersClient;
-import io.omnipaxos.http.client.PeerFailure;
 import io.omnipaxos.http.server.PeerServer;
 import io.omnipaxos.http.settings.HttpTransportSettings;
+import io.omnipaxos.internal.http.client.MembersClient;
+import io.omnipaxos.internal.http.client.PeerFailure;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.LearningMessage.Ahead;
 import io.omnipaxos.message.LearningMessage.Fetch;
@@ -308,7 +308,7 @@ class MembershipTest {
     private Node node(HttpTransportSettings settings, ClusterConfiguration members, Inbox inbox) {
         long pid = settings.pid();
         HttpTransport transport = new HttpTransport(settings, properties::get);
-        PeerServer server = new PeerServer(transport.endpoint(), 0);
+        PeerServer server = new PeerServer(transport, 0);
         server.open();
         urls.put(pid, "http://127.0.0.1:" + server.port());
         transport.members(members);

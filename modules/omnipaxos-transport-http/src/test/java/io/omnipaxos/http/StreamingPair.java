@@ -27,7 +27,7 @@ public final class StreamingPair extends AppenderBase<ILoggingEvent> implements 
 
     public final Map<Long, URI> addresses = new ConcurrentHashMap<>();
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.omnipaxos.http.client.PeerStreams");
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.omnipaxos.internal.http.client.PeerStreams");
     private final Map<Long, HttpTransport> transports = new ConcurrentHashMap<>();
     private final Map<Long, Inbox> inboxes = new ConcurrentHashMap<>();
     private final List<String> changes = new CopyOnWriteArrayList<>();

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.aot;
 
+import io.omnipaxos.internal.guard.OwnAnnotations;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.RunOnce;
-import io.omnipaxos.spring.guard.OwnAnnotations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashSet;

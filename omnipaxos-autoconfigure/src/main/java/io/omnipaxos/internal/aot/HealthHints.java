@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.aot;
 
-import io.omnipaxos.spring.actuate.Boot3HealthIndicator;
+import io.omnipaxos.internal.actuate.Boot3HealthIndicator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;

@@ -1,9 +1,9 @@
 package io.omnipaxos.internal.diagnostics;
 
+import io.omnipaxos.internal.binding.PropertyText;
 import io.omnipaxos.internal.validation.KnownProperties;
 import io.omnipaxos.internal.validation.PropertyNames;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
-import io.omnipaxos.spring.binding.PropertyText;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class PropertiesFailureAnalyzer extends AbstractFailureAnalyzer<Con
 
     @Override
     protected @Nullable FailureAnalysis analyze(Throwable rootFailure, ConfigurationPropertiesBindException cause) {
-        if (cause.getBeanType() != OmniPaxosProperties.class) {
+        if (cause.getBeanType() != OmniPaxosConfig.class) {
             return null;
         }
         List<String> faults = faults(cause);
@@ -94,13 +94,13 @@ public final class PropertiesFailureAnalyzer extends AbstractFailureAnalyzer<Con
 
     private static String unknown(ConfigurationProperty property) {
         String name = property.getName().toString();
-        String advice = new KnownProperties(OmniPaxosProperties.class)
+        String advice = new KnownProperties(OmniPaxosConfig.class)
                 .recognize(name)
                 .filter(match -> !match.prefix().isEmpty())
                 .map(match -> "it is called " + match.name())
-                .or(() -> PropertyNames.corrected(OmniPaxosProperties.class, property.getName())
+                .or(() -> PropertyNames.corrected(OmniPaxosConfig.class, property.getName())
                         .map(closest -> "did you mean " + closest + "?"))
-                .orElseGet(() -> PropertyNames.choice(OmniPaxosProperties.class, property.getName()));
+                .orElseGet(() -> PropertyNames.choice(OmniPaxosConfig.class, property.getName()));
         return describe(name, property.getValue(), property, "is not an OmniPaxos property; " + advice);
     }
 

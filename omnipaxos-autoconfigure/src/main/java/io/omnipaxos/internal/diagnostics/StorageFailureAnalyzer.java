@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.diagnostics;
 
 import io.omnipaxos.internal.prose.Sentences;
-import io.omnipaxos.spring.redis.RedisStorageException;
+import io.omnipaxos.internal.redis.RedisStorageException;
 import io.omnipaxos.storage.EntriesTooLargeException;
 import io.omnipaxos.storage.StorageException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;

@@ -3,9 +3,9 @@ package io.omnipaxos.internal.members;
 import static io.omnipaxos.internal.members.PeerPatternProperties.CLUSTER_SIZE;
 import static io.omnipaxos.internal.members.PeerPatternProperties.URL_PATTERN;
 
+import io.omnipaxos.internal.binding.PropertyBinder;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.binding.PropertyBinder;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

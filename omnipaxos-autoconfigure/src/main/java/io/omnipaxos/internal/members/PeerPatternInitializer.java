@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.members;
 
-import io.omnipaxos.spring.binding.PodName;
+import io.omnipaxos.internal.binding.PodName;
 import java.nio.file.Path;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.context.ApplicationContextInitializer;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.tls;
 
+import io.omnipaxos.internal.http.connection.ClientTls;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.http.ClientTls;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.validation;
 
+import io.omnipaxos.internal.binding.PropertyBinder;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.binding.PropertyBinder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

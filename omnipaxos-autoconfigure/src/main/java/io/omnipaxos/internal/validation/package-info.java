@@ -1,4 +1,4 @@
-/** Recognizes property names, and reports those that have no effect because they are misplaced. */
+/** Startup checks of a node against its properties, its application and its platform. */
 @NullMarked
 package io.omnipaxos.internal.validation;
 

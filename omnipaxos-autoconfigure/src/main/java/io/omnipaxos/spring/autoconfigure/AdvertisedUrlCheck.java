@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.guard.RoutingCheck;
+import io.omnipaxos.internal.node.AdvertisedUrls;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.guard.RoutingCheck;
-import io.omnipaxos.spring.node.AdvertisedUrls;
 import java.util.Optional;
 
 /**

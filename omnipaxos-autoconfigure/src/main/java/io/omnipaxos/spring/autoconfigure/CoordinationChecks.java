@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.spring.binding.PropertyText;
+import io.omnipaxos.internal.binding.PropertyText;
 import java.time.Duration;
 import org.springframework.validation.Errors;
 
@@ -12,7 +12,7 @@ record CoordinationChecks(DerivedSettings settings, Errors errors) {
     void run() {
         checkSession();
         checkNames(settings.properties().names());
-        OmniPaxosProperties.Locks locks = settings.properties().locks();
+        OmniPaxosConfig.Locks locks = settings.properties().locks();
         if (locks.maxKeyLength() < 1 || locks.maxKeyLength() > LONGEST_KEY) {
             reject("locks.maxKeyLength", "must be from 1 to " + LONGEST_KEY + "; omit it for 256");
         }
@@ -34,7 +34,7 @@ record CoordinationChecks(DerivedSettings settings, Errors errors) {
         }
     }
 
-    private void checkNames(OmniPaxosProperties.Names names) {
+    private void checkNames(OmniPaxosConfig.Names names) {
         if (names.rebalanceInterval().isNegative()) {
             reject("names.rebalanceInterval", "must not be negative; write 0s to disable rebalancing");
         }

@@ -1,8 +1,14 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.callback.LeadershipCallbacks;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.jdbc.log.LogDatabase;
+import io.omnipaxos.internal.node.ContextServices;
+import io.omnipaxos.internal.node.NodeSource;
 import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.internal.runtime.NodeOptions;
+import io.omnipaxos.internal.validation.IgnoredProperties;
+import io.omnipaxos.internal.validation.ShutdownBudget;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
@@ -10,12 +16,6 @@ import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.OmniPaxosDataSource;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.callback.LeadershipCallbacks;
-import io.omnipaxos.spring.database.LogDatabase;
-import io.omnipaxos.spring.node.ContextServices;
-import io.omnipaxos.spring.node.NodeSource;
-import io.omnipaxos.spring.validation.IgnoredProperties;
-import io.omnipaxos.spring.validation.ShutdownBudget;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Supplier;
@@ -105,7 +105,7 @@ class DatabaseConfiguration {
         if (selected == null) {
             LogDatabase.checkSharedPool(dataSource);
         }
-        OmniPaxosProperties.Database database =
+        OmniPaxosConfig.Database database =
                 omniPaxosDerivedSettings.properties().database();
         LogDatabase log = new LogDatabase(
                 dataSource, database.tablePrefix(), database.initializeSchema(), omniPaxosNodeSettings.clusterId());

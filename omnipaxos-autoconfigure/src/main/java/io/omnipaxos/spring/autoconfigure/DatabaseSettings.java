@@ -21,12 +21,12 @@ final class DatabaseSettings implements ModeSettings {
     private static final int TICKS_PER_LEASE = 50;
     private static final Pattern TABLE_PREFIX = Pattern.compile("([A-Za-z_]\\w{0,62}\\.)?[A-Za-z_]\\w{0,49}");
 
-    private final OmniPaxosProperties properties;
+    private final OmniPaxosConfig properties;
 
     /** Identical replicas have no configured pid. This one only names the replica in logs, responses and transfers. */
     private final long pid = new SecureRandom().nextLong(100_000_000, 1_000_000_000);
 
-    DatabaseSettings(OmniPaxosProperties properties) {
+    DatabaseSettings(OmniPaxosConfig properties) {
         this.properties = properties;
     }
 

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.binding.PropertyBinder;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.binding.PropertyBinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,18 +1,18 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.coordination.CoordinationSettings;
-import io.omnipaxos.coordination.Placement;
+import io.omnipaxos.internal.binding.PodName;
+import io.omnipaxos.internal.binding.PropertyText;
+import io.omnipaxos.internal.binding.StorageDirectory;
+import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.Placement;
 import io.omnipaxos.internal.embedded.NodeFiles;
+import io.omnipaxos.internal.maps.MapLimits;
 import io.omnipaxos.internal.runtime.NodeOptions;
 import io.omnipaxos.internal.timing.Timings;
-import io.omnipaxos.message.MessageLimits;
+import io.omnipaxos.internal.wire.MessageLimits;
 import io.omnipaxos.node.BootstrapSettings;
 import io.omnipaxos.node.NodeSettings;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Limits;
-import io.omnipaxos.spring.binding.PodName;
-import io.omnipaxos.spring.binding.PropertyText;
-import io.omnipaxos.spring.binding.StorageDirectory;
-import io.omnipaxos.spring.state.MapLimits;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig.Limits;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,16 +35,16 @@ final class DerivedSettings {
     /** The frame of a map's command. */
     private static final int COMMAND_OVERHEAD_BYTES = 128;
 
-    private final OmniPaxosProperties properties;
+    private final OmniPaxosConfig properties;
     private final String hostName;
     private final ModeSettings mode;
 
     /** Asks for the name of this host only if it counts: where names are looked up in the network, that takes its time. */
-    DerivedSettings(OmniPaxosProperties properties) {
+    DerivedSettings(OmniPaxosConfig properties) {
         this(properties, properties.pidFromHostname() ? PodName.hostName() : "");
     }
 
-    DerivedSettings(OmniPaxosProperties properties, String hostName) {
+    DerivedSettings(OmniPaxosConfig properties, String hostName) {
         this.properties = properties;
         this.hostName = hostName;
         this.mode = ModeSettings.of(properties, hostName);
@@ -54,7 +54,7 @@ final class DerivedSettings {
         return mode;
     }
 
-    OmniPaxosProperties properties() {
+    OmniPaxosConfig properties() {
         return properties;
     }
 
@@ -106,11 +106,11 @@ final class DerivedSettings {
     }
 
     /** Returns the longest lease that the application and a built-in storage allow. A Redis storage can pass to another process. */
-    static Duration maxLease(OmniPaxosProperties properties, NodeSettings node) {
+    static Duration maxLease(OmniPaxosConfig properties, NodeSettings node) {
         if (properties.lease().duration() != null || !node.leaseDuration().equals(node.electionTimeout())) {
             return Duration.ZERO;
         }
-        return properties.storage().type() == OmniPaxosProperties.Storage.Type.REDIS
+        return properties.storage().type() == OmniPaxosConfig.Storage.Type.REDIS
                 ? Timings.longestExtendedLease(node.electionTimeout())
                 : Timings.UNLIMITED;
     }
@@ -150,13 +150,13 @@ final class DerivedSettings {
 
     /** @throws IllegalArgumentException if a recovery property is invalid */
     BootstrapSettings bootstrap() {
-        OmniPaxosProperties.Recovery recovery = properties.recovery();
+        OmniPaxosConfig.Recovery recovery = properties.recovery();
         Path file = recovery.restoreFrom() == null
                 ? null
                 : StorageDirectory.of(recovery.restoreFrom(), Path.of("")).toAbsolutePath();
 
         return new BootstrapSettings(
-                properties.bootstrap() == OmniPaxosProperties.Bootstrap.AUTO,
+                properties.bootstrap() == OmniPaxosConfig.Bootstrap.AUTO,
                 BootstrapSettings.DEFAULT.discoveryTimeouts(),
                 file == null ? null : () -> Files.newInputStream(file),
                 recovery.survivor(),
@@ -165,8 +165,8 @@ final class DerivedSettings {
     }
 
     CoordinationSettings coordinationSettings() {
-        OmniPaxosProperties.Names names = properties.names();
-        OmniPaxosProperties.Locks locks = properties.locks();
+        OmniPaxosConfig.Names names = properties.names();
+        OmniPaxosConfig.Locks locks = properties.locks();
         Placement here = new Placement(Set.of(pid()), Set.of());
         return new CoordinationSettings(
                 mode.sessionDuration(),
@@ -253,7 +253,7 @@ final class DerivedSettings {
                         properties.storage().snapshotAfterSize().toBytes())
                 .interruptsOnLoss(properties.lease().interruptOnLoss())
                 .build();
-        if (properties.mode() == OmniPaxosProperties.Mode.DATABASE) {
+        if (properties.mode() == OmniPaxosConfig.Mode.DATABASE) {
             return node;
         }
         // A follower's call must outlast the wait for a leader with an extended lease.

@@ -2,12 +2,12 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.internal.binding.PodName;
+import io.omnipaxos.internal.binding.PropertyText;
+import io.omnipaxos.internal.validation.PeerAddressChecks;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.binding.PodName;
-import io.omnipaxos.spring.binding.PropertyText;
-import io.omnipaxos.spring.validation.PeerAddressChecks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.validation.Errors;
 
 /** The settings of a node that replicates the log among its peers. */
-record EmbeddedSettings(OmniPaxosProperties properties, String hostName) implements ModeSettings {
+record EmbeddedSettings(OmniPaxosConfig properties, String hostName) implements ModeSettings {
 
     /** A node without a pid and peers is a cluster of its own. */
     @Override

@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.node.AdvertisedUrls;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.routing.LeaderAddress;
 import io.omnipaxos.spring.routing.LeaderHttpRequestInterceptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -1,13 +1,13 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.adapters.JmsContainers;
+import io.omnipaxos.internal.adapters.KafkaContainers;
+import io.omnipaxos.internal.adapters.LeaderLifecyclePostProcessor;
+import io.omnipaxos.internal.adapters.LeaderLifecycles;
+import io.omnipaxos.internal.adapters.LeaderOnlyEndpoints;
+import io.omnipaxos.internal.adapters.RabbitContainers;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
-import io.omnipaxos.spring.lifecycle.JmsContainers;
-import io.omnipaxos.spring.lifecycle.KafkaContainers;
-import io.omnipaxos.spring.lifecycle.LeaderLifecyclePostProcessor;
-import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
-import io.omnipaxos.spring.lifecycle.LeaderOnlyEndpoints;
-import io.omnipaxos.spring.lifecycle.RabbitContainers;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

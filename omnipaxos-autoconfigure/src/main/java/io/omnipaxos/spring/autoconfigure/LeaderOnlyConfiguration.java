@@ -1,13 +1,13 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.guard.ChildContexts;
+import io.omnipaxos.internal.guard.LeaderOnlyCalls;
+import io.omnipaxos.internal.guard.LeaderOnlyPostProcessor;
+import io.omnipaxos.internal.guard.LeaderOnlyRules;
+import io.omnipaxos.internal.guard.LeaderOnlyVerifier;
+import io.omnipaxos.internal.guard.RoutingCheck;
+import io.omnipaxos.internal.propagation.PropagationPostProcessor;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.guard.ChildContexts;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls;
-import io.omnipaxos.spring.guard.LeaderOnlyPostProcessor;
-import io.omnipaxos.spring.guard.LeaderOnlyRules;
-import io.omnipaxos.spring.guard.LeaderOnlyVerifier;
-import io.omnipaxos.spring.guard.RoutingCheck;
-import io.omnipaxos.spring.propagation.PropagationPostProcessor;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;

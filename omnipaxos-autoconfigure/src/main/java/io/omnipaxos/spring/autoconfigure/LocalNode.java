@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.binding.PodName;
 import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.spring.binding.PodName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,8 +13,8 @@ import org.springframework.validation.Errors;
 interface ModeSettings {
 
     /** Selects the mode. A disabled node needs no database, so it has the embedded defaults. */
-    static ModeSettings of(OmniPaxosProperties properties, String hostName) {
-        return properties.enabled() && properties.mode() == OmniPaxosProperties.Mode.DATABASE
+    static ModeSettings of(OmniPaxosConfig properties, String hostName) {
+        return properties.enabled() && properties.mode() == OmniPaxosConfig.Mode.DATABASE
                 ? new DatabaseSettings(properties)
                 : new EmbeddedSettings(properties, hostName);
     }

@@ -1,17 +1,17 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.binding.BoundValues;
+import io.omnipaxos.internal.binding.ForeignPeerVariables;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.members.DerivedProperties;
 import io.omnipaxos.internal.members.PatternNames;
 import io.omnipaxos.internal.members.PeerPatternProperties;
+import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.node.ContextServices;
+import io.omnipaxos.internal.node.PeerUrls;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.internal.validation.MisplacedProperties;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
-import io.omnipaxos.spring.binding.BoundValues;
-import io.omnipaxos.spring.binding.ForeignPeerVariables;
-import io.omnipaxos.spring.node.AdvertisedUrls;
-import io.omnipaxos.spring.node.ContextServices;
-import io.omnipaxos.spring.node.PeerUrls;
-import io.omnipaxos.spring.node.RestartableNode;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -31,8 +31,8 @@ import org.springframework.util.function.SingletonSupplier;
  * them out where an application scans this package.
  */
 @AutoConfiguration
-@EnableConfigurationProperties(OmniPaxosProperties.class)
-@RegisterReflectionForBinding({OmniPaxosProperties.class, PeerPatternProperties.class})
+@EnableConfigurationProperties(OmniPaxosConfig.class)
+@RegisterReflectionForBinding({OmniPaxosConfig.class, PeerPatternProperties.class})
 @Import({
     LeaderOnlyConfiguration.class,
     CallbackConfiguration.class,
@@ -79,9 +79,9 @@ public final class OmniPaxosAutoConfiguration {
     }
 
     @Bean
-    DerivedSettings omniPaxosDerivedSettings(OmniPaxosProperties properties, ApplicationContext context) {
+    DerivedSettings omniPaxosDerivedSettings(OmniPaxosConfig properties, ApplicationContext context) {
         DerivedProperties.verify(context);
-        new MisplacedProperties(context.getEnvironment(), OmniPaxosProperties.class).warn();
+        new MisplacedProperties(context.getEnvironment(), OmniPaxosConfig.class).warn();
         return new DerivedSettings(properties);
     }
 

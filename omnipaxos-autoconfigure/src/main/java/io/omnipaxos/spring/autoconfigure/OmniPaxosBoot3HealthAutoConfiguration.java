@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.actuate.Boot3HealthIndicator;
+import io.omnipaxos.internal.adapters.LeaderLifecycles;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.internal.once.RunOnceRecords;
-import io.omnipaxos.spring.actuate.Boot3HealthIndicator;
-import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.ObjectProvider;

@@ -1,19 +1,19 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.actuate.NodeDescription;
+import io.omnipaxos.internal.actuate.OmniPaxosEndpoint;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.dashboard.DashboardController;
 import io.omnipaxos.internal.dashboard.DashboardDataController;
 import io.omnipaxos.internal.dashboard.EndpointPageActions;
 import io.omnipaxos.internal.dashboard.PageActions;
+import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.node.PeerUrls;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.internal.overview.BriefSupplier;
 import io.omnipaxos.internal.overview.Overview;
 import io.omnipaxos.internal.overview.PageDetails;
-import io.omnipaxos.spring.actuate.NodeDescription;
-import io.omnipaxos.spring.actuate.OmniPaxosEndpoint;
 import io.omnipaxos.spring.dashboard.DashboardActions;
-import io.omnipaxos.spring.dashboard.DashboardController;
-import io.omnipaxos.spring.node.AdvertisedUrls;
-import io.omnipaxos.spring.node.PeerUrls;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;
@@ -99,7 +99,7 @@ public final class OmniPaxosDashboardAutoConfiguration {
 
     private static PageDetails details(DerivedSettings settings) {
         return new PageDetails(
-                settings.properties().dashboard().showDetails() == OmniPaxosProperties.Dashboard.ShowDetails.ALWAYS);
+                settings.properties().dashboard().showDetails() == OmniPaxosConfig.Dashboard.ShowDetails.ALWAYS);
     }
 
     /** The page, for native images. */
@@ -127,7 +127,7 @@ public final class OmniPaxosDashboardAutoConfiguration {
         PageActions omniPaxosDashboardActions(
                 OmniPaxosEndpoint omniPaxosEndpoint,
                 EndpointAccessResolver access,
-                OmniPaxosProperties properties,
+                OmniPaxosConfig properties,
                 ObjectProvider<PathMappedEndpoints> webEndpoints,
                 ApplicationContext context) {
             if (access.accessFor(ENDPOINT, Access.READ_ONLY) != Access.UNRESTRICTED) {

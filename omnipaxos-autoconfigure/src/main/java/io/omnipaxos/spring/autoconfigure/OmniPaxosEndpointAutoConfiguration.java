@@ -1,17 +1,17 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.internal.actions.EndpointActionLog;
+import io.omnipaxos.internal.actuate.ActionBodyAdvice;
+import io.omnipaxos.internal.actuate.ActionFields;
+import io.omnipaxos.internal.actuate.BackupEndpointExtension;
+import io.omnipaxos.internal.actuate.OmniPaxosEndpoint;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.node.PeerUrls;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.internal.overview.Overview;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.actuate.ActionBodyAdvice;
-import io.omnipaxos.spring.actuate.ActionFields;
-import io.omnipaxos.spring.actuate.BackupEndpointExtension;
-import io.omnipaxos.spring.actuate.OmniPaxosEndpoint;
-import io.omnipaxos.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
-import io.omnipaxos.spring.node.PeerUrls;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;

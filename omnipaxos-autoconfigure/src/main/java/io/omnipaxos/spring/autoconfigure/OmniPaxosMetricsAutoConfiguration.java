@@ -1,14 +1,14 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.guard.LeaderOnlyCalls;
 import io.omnipaxos.internal.lifecycle.LeaderTasks;
 import io.omnipaxos.internal.lifecycle.TaskMeters;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls;
+import io.omnipaxos.internal.metrics.JobMeters;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.spring.metrics.CoordinationMeters;
-import io.omnipaxos.spring.metrics.JobMeters;
 import io.omnipaxos.spring.metrics.NodeMeters;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;

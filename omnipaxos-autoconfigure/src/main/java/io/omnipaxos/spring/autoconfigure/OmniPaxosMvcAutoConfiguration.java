@@ -1,18 +1,18 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.guard.LeaderOnlyCalls;
+import io.omnipaxos.internal.guard.LeaderOnlyRules;
+import io.omnipaxos.internal.guard.RoutingCheck;
+import io.omnipaxos.internal.names.LeadershipNames;
+import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.routing.LeaderRouting;
+import io.omnipaxos.internal.routing.RequestForwarder;
+import io.omnipaxos.internal.routing.TruncatedAnswerResolver;
 import io.omnipaxos.internal.tls.LeaderTls;
+import io.omnipaxos.internal.web.ApplicationHandlers;
+import io.omnipaxos.internal.web.NotLeaderExceptionResolver;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls;
-import io.omnipaxos.spring.guard.LeaderOnlyRules;
-import io.omnipaxos.spring.guard.RoutingCheck;
-import io.omnipaxos.spring.names.LeadershipNames;
-import io.omnipaxos.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.routing.LeaderAddress;
-import io.omnipaxos.spring.routing.LeaderRouting;
-import io.omnipaxos.spring.routing.RequestForwarder;
-import io.omnipaxos.spring.routing.TruncatedAnswerResolver;
-import io.omnipaxos.spring.web.ApplicationHandlers;
-import io.omnipaxos.spring.web.NotLeaderExceptionResolver;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -70,7 +70,7 @@ public final class OmniPaxosMvcAutoConfiguration {
     @Lazy
     RequestForwarder omniPaxosRequestForwarder(
             DerivedSettings omniPaxosDerivedSettings, ObjectProvider<SslBundles> bundles) {
-        OmniPaxosProperties properties = omniPaxosDerivedSettings.properties();
+        OmniPaxosConfig properties = omniPaxosDerivedSettings.properties();
         return new RequestForwarder(
                 new RequestForwarder.Settings(
                         omniPaxosDerivedSettings.pid(),
@@ -90,7 +90,7 @@ public final class OmniPaxosMvcAutoConfiguration {
             DerivedSettings omniPaxosDerivedSettings,
             ObjectProvider<SslBundles> bundles,
             ConfigurableBeanFactory beanFactory) {
-        OmniPaxosProperties properties = omniPaxosDerivedSettings.properties();
+        OmniPaxosConfig properties = omniPaxosDerivedSettings.properties();
         if (properties.enabled()) {
             LeaderTls.check(properties.routing().sslBundle(), bundles);
         }

@@ -1,13 +1,13 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.redis.LeaderPublication;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.NodeStatus;
-import io.omnipaxos.spring.node.AdvertisedUrls;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.redis.FencedRedisOperations;
-import io.omnipaxos.spring.redis.LeaderPublication;
 import java.time.Clock;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
@@ -30,7 +30,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
         })
 @ConditionalOnClass(RedisConnectionFactory.class)
 @ConditionalOnSingleCandidate(RedisConnectionFactory.class)
-@ConditionalOnBean({Leadership.class, OmniPaxosProperties.class})
+@ConditionalOnBean({Leadership.class, OmniPaxosConfig.class})
 public final class OmniPaxosRedisAutoConfiguration {
 
     private static final Duration LONGEST_COMMAND = Duration.ofSeconds(5);
@@ -41,7 +41,7 @@ public final class OmniPaxosRedisAutoConfiguration {
             RedisConnectionFactory connections,
             Leadership omniPaxosLeadership,
             ObjectProvider<Leaderships> omniPaxosLeaderships,
-            OmniPaxosProperties properties,
+            OmniPaxosConfig properties,
             ObjectProvider<NodeSettings> omniPaxosNodeSettings) {
         NodeSettings node = omniPaxosNodeSettings.getIfAvailable();
         Duration drain = node == null ? properties.handover().drainTimeout() : node.drainTimeout();

@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.redis.RedisStorageSettings;
 import io.omnipaxos.node.NodeSettings;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.RedisStorage;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig.RedisStorage;
 import io.omnipaxos.spring.node.StorageFactory;
-import io.omnipaxos.spring.redis.RedisStorageSettings;
 import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -35,7 +35,7 @@ public final class OmniPaxosRedisStorageAutoConfiguration {
     @Lazy
     @ConditionalOnMissingBean
     StorageFactory omniPaxosStorageFactory(
-            RedisConnectionFactory connections, NodeSettings omniPaxosNodeSettings, OmniPaxosProperties properties) {
+            RedisConnectionFactory connections, NodeSettings omniPaxosNodeSettings, OmniPaxosConfig properties) {
         RedisStorage redis = properties.storage().redis();
         Duration extended = DerivedSettings.maxLease(properties, omniPaxosNodeSettings);
         RedisStorageSettings settings = new RedisStorageSettings(
@@ -46,6 +46,6 @@ public final class OmniPaxosRedisStorageAutoConfiguration {
                 redis.commandTimeout(),
                 redis.ownerTimeout(),
                 redis.acceptDataLoss());
-        return () -> io.omnipaxos.spring.redis.RedisStorage.open(connections, settings);
+        return () -> io.omnipaxos.internal.redis.RedisStorage.open(connections, settings);
     }
 }

@@ -1,15 +1,15 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.adapters.LeaderLifecycles;
+import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.lifecycle.LeaderTasks;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.internal.once.RunOnceRecords;
 import io.omnipaxos.internal.overview.Overview;
 import io.omnipaxos.internal.overview.OverviewHints;
 import io.omnipaxos.internal.overview.StuckLocks;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.lifecycle.LeaderLifecycles;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.util.List;
@@ -54,7 +54,7 @@ class OverviewConfiguration {
 
         return new Overview(new Overview.Sources(
                 omniPaxosNode::status,
-                omniPaxosDerivedSettings.properties().mode() != OmniPaxosProperties.Mode.DATABASE,
+                omniPaxosDerivedSettings.properties().mode() != OmniPaxosConfig.Mode.DATABASE,
                 omniPaxosNodeDirectory,
                 omniPaxosLeadership,
                 omniPaxosCoordinator,

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
-import io.omnipaxos.spring.binding.PropertyBinder;
+import io.omnipaxos.internal.binding.PropertyBinder;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Decides by a property as {@link OmniPaxosProperties} reads it, for which {@code off} is {@code false} and an empty
+ * Decides by a property as {@link OmniPaxosConfig} reads it, for which {@code off} is {@code false} and an empty
  * value is none. The annotations of Spring Boot compare its text.
  */
 abstract class PropertyCondition<T> extends SpringBootCondition {
@@ -71,23 +71,17 @@ abstract class PropertyCondition<T> extends SpringBootCondition {
         }
     }
 
-    static final class EmbeddedMode extends PropertyCondition<OmniPaxosProperties.Mode> {
+    static final class EmbeddedMode extends PropertyCondition<OmniPaxosConfig.Mode> {
 
         EmbeddedMode() {
-            super(
-                    "omnipaxos.mode",
-                    OmniPaxosProperties.Mode.class,
-                    value -> value != OmniPaxosProperties.Mode.DATABASE);
+            super("omnipaxos.mode", OmniPaxosConfig.Mode.class, value -> value != OmniPaxosConfig.Mode.DATABASE);
         }
     }
 
-    static final class DatabaseMode extends PropertyCondition<OmniPaxosProperties.Mode> {
+    static final class DatabaseMode extends PropertyCondition<OmniPaxosConfig.Mode> {
 
         DatabaseMode() {
-            super(
-                    "omnipaxos.mode",
-                    OmniPaxosProperties.Mode.class,
-                    value -> value == OmniPaxosProperties.Mode.DATABASE);
+            super("omnipaxos.mode", OmniPaxosConfig.Mode.class, value -> value == OmniPaxosConfig.Mode.DATABASE);
         }
     }
 
@@ -97,12 +91,12 @@ abstract class PropertyCondition<T> extends SpringBootCondition {
         }
     }
 
-    static final class StorageInRedis extends PropertyCondition<OmniPaxosProperties.Storage.Type> {
+    static final class StorageInRedis extends PropertyCondition<OmniPaxosConfig.Storage.Type> {
         StorageInRedis() {
             super(
                     "omnipaxos.storage.type",
-                    OmniPaxosProperties.Storage.Type.class,
-                    value -> value == OmniPaxosProperties.Storage.Type.REDIS);
+                    OmniPaxosConfig.Storage.Type.class,
+                    value -> value == OmniPaxosConfig.Storage.Type.REDIS);
         }
     }
 

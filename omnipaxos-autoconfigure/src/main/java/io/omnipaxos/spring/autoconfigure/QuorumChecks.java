@@ -3,7 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.FlexibleQuorum;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig.FlexibleQuorum;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.internal.prose.PeerErrors;
 import io.omnipaxos.node.NodeStatus;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

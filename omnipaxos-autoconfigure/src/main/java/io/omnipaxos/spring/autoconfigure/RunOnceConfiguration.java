@@ -2,14 +2,14 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.directory.NodeInfo;
+import io.omnipaxos.internal.node.ContextServices;
+import io.omnipaxos.internal.node.NeverLeader;
 import io.omnipaxos.internal.once.RunOnceRecords;
 import io.omnipaxos.internal.once.RunOnceRunner;
+import io.omnipaxos.internal.validation.ShutdownBudget;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.lock.FencedLocks;
-import io.omnipaxos.spring.node.ContextServices;
-import io.omnipaxos.spring.node.NeverLeader;
 import io.omnipaxos.spring.state.ReplicatedMaps;
-import io.omnipaxos.spring.validation.ShutdownBudget;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;

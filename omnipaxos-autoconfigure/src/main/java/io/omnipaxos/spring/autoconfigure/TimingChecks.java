@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.binding.PropertyText;
 import io.omnipaxos.lease.LeaseTerms;
-import io.omnipaxos.spring.binding.PropertyText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.springframework.validation.Errors;
@@ -10,7 +10,7 @@ import org.springframework.validation.Errors;
 final class TimingChecks {
 
     private final DerivedSettings settings;
-    private final OmniPaxosProperties properties;
+    private final OmniPaxosConfig properties;
     private final Errors errors;
 
     TimingChecks(DerivedSettings settings, Errors errors) {

@@ -1,11 +1,11 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.guard.LeaderOnlyRules;
+import io.omnipaxos.internal.guard.OwnAnnotations;
+import io.omnipaxos.internal.jobs.context.JobSchedulingPostProcessor;
 import io.omnipaxos.internal.jobs.shedlock.AdoptionSettings;
+import io.omnipaxos.internal.node.BeanLeadership;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.guard.LeaderOnlyRules;
-import io.omnipaxos.spring.guard.OwnAnnotations;
-import io.omnipaxos.spring.node.BeanLeadership;
-import io.omnipaxos.spring.scheduling.JobSchedulingPostProcessor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.Ballot;
+import io.omnipaxos.internal.callback.LeadershipCallbacks;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StaleTokenException;
 import io.omnipaxos.spring.WhileLeader;
-import io.omnipaxos.spring.callback.LeadershipCallbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

@@ -3,11 +3,11 @@ package io.omnipaxos.internal.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import io.omnipaxos.spring.scheduling.ScheduledRun;
 import java.io.IOException;

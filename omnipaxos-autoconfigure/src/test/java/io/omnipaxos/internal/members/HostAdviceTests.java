@@ -7,9 +7,9 @@ import static org.mockito.Mockito.CALLS_REAL_METHODS;
 import static org.mockito.Mockito.mockStatic;
 
 import io.omnipaxos.fixtures.FreePorts;
-import io.omnipaxos.http.protocol.BaseUrl;
-import io.omnipaxos.spring.binding.PodName;
-import io.omnipaxos.spring.validation.TemporaryDirectory;
+import io.omnipaxos.internal.binding.PodName;
+import io.omnipaxos.internal.http.protocol.BaseUrl;
+import io.omnipaxos.internal.validation.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

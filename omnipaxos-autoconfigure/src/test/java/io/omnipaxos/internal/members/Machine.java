@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.members;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.OmniPaxosDataSource;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.io.IOException;

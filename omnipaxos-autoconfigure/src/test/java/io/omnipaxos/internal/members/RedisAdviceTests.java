@@ -2,7 +2,7 @@ package io.omnipaxos.internal.members;
 
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.spring.redis.TestRedis;
+import io.omnipaxos.internal.redis.TestRedis;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

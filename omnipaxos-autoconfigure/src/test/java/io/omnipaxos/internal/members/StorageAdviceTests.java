@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.effect.SnapshotPart;
-import io.omnipaxos.spring.node.RestartableNode;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.spring.node.StorageFactory;
 import io.omnipaxos.statemachine.StateMachine;
 import io.omnipaxos.storage.Storage;

@@ -9,7 +9,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.node.ContextServices;
 import io.omnipaxos.internal.once.RunOnceRecord.State;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -17,7 +18,6 @@ import io.omnipaxos.lock.LockException;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.spring.LockTakenException;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
-import io.omnipaxos.spring.node.ContextServices;
 import io.omnipaxos.spring.state.MapLimitException;
 import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
+import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.once.RunOnceRecord.State;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.LockLostException;
 import io.omnipaxos.spring.LockTakenException;
 import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.RunOnceTasks;
-import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosHealthAutoConfiguration;
 import io.omnipaxos.spring.state.ReplicatedMaps;

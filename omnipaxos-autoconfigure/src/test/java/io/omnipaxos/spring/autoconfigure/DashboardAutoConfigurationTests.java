@@ -2,8 +2,8 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.dashboard.DashboardController;
 import io.omnipaxos.spring.dashboard.DashboardActions;
-import io.omnipaxos.spring.dashboard.DashboardController;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import static org.mockito.ArgumentMatchers.anyString;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.LeaderOnly;
 import java.util.HashMap;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

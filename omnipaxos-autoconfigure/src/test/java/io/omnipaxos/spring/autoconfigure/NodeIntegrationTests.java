@@ -3,6 +3,7 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.log.Command;
@@ -12,7 +13,6 @@ import io.omnipaxos.node.NodeStatus.State;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.node.TransportFactory;
 import io.omnipaxos.spring.state.MapChange;
 import io.omnipaxos.spring.state.MapWrite;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.omnipaxos.cluster.Quorums;
+import io.omnipaxos.internal.binding.BoundValues;
+import io.omnipaxos.internal.binding.ForeignPeerVariables;
+import io.omnipaxos.internal.binding.PodName;
+import io.omnipaxos.internal.maps.MapLimits;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosStartupException;
-import io.omnipaxos.spring.binding.BoundValues;
-import io.omnipaxos.spring.binding.ForeignPeerVariables;
-import io.omnipaxos.spring.binding.PodName;
-import io.omnipaxos.spring.state.MapLimits;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -149,7 +149,7 @@ class OmniPaxosPropertiesTests {
                         "OMNIPAXOS_PID", "2",
                         "OMNIPAXOS_PEERS_1", "http://127.0.0.1:8081"))
                 .run(context -> assertThat(
-                                context.getBean(OmniPaxosProperties.class).peers())
+                                context.getBean(OmniPaxosConfig.class).peers())
                         .containsOnlyKeys("1"));
     }
 
@@ -163,7 +163,7 @@ class OmniPaxosPropertiesTests {
                         "OMNIPAXOS_PEERS_2_PORT_80_TCP", "tcp://10.0.0.2:80",
                         "OMNIPAXOS_PEERS_2_PORT_80_TCP_PROTO", "tcp"))
                 .run(context -> assertThat(
-                                context.getBean(OmniPaxosProperties.class).peers())
+                                context.getBean(OmniPaxosConfig.class).peers())
                         .isEmpty());
     }
 
@@ -496,7 +496,7 @@ class OmniPaxosPropertiesTests {
                         "omnipaxos.peers.2=http://10.0.0.2:8082",
                         "omnipaxos.transport.shared-secret=hush, this is a secret of 32 letters",
                         "omnipaxos.transport.shared-secret-previous=hush hush")
-                .run(context -> assertThat(context.getBean(OmniPaxosProperties.class))
+                .run(context -> assertThat(context.getBean(OmniPaxosConfig.class))
                         .asString()
                         .doesNotContain("hush"));
     }
@@ -570,7 +570,7 @@ class OmniPaxosPropertiesTests {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @EnableConfigurationProperties(OmniPaxosProperties.class)
+    @EnableConfigurationProperties(OmniPaxosConfig.class)
     static class PropertiesConfiguration {
 
         @Bean
@@ -584,7 +584,7 @@ class OmniPaxosPropertiesTests {
         }
 
         @Bean
-        DerivedSettings derivedSettings(OmniPaxosProperties properties) {
+        DerivedSettings derivedSettings(OmniPaxosConfig properties) {
             return new DerivedSettings(properties, "host");
         }
     }

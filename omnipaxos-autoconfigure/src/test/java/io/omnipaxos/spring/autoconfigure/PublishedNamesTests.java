@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.fixtures.DocumentedMeter;
 import io.omnipaxos.fixtures.Releases;
+import io.omnipaxos.internal.actuate.NodeDescription;
+import io.omnipaxos.internal.actuate.OmniPaxosEndpoint;
 import io.omnipaxos.internal.overview.OverviewHints;
 import io.omnipaxos.spring.actuate.ActionDescription;
-import io.omnipaxos.spring.actuate.NodeDescription;
-import io.omnipaxos.spring.actuate.OmniPaxosEndpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;

@@ -8,7 +8,7 @@ import static org.mockito.Mockito.mock;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.lifecycle.WebThreads;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lock.FencedLock;

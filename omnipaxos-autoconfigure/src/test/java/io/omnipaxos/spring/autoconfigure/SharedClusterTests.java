@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.launch.ContextJobs;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.spring.LeaderOnly;
 import java.io.IOException;
 import java.nio.file.Files;

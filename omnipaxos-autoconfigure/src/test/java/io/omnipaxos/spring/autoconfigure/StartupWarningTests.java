@@ -2,11 +2,11 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderElected;
-import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

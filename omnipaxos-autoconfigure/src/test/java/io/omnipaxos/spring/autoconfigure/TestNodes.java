@@ -3,9 +3,9 @@ package io.omnipaxos.spring.autoconfigure;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
+import io.omnipaxos.internal.node.NodeSource;
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.FakeLeadership;
-import io.omnipaxos.spring.node.NodeSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.context.annotation.Bean;

@@ -160,10 +160,10 @@ class TimingOrderTests {
         MockEnvironment environment = new MockEnvironment();
         properties.forEach((name, value) -> environment.setProperty("omnipaxos." + name, value));
         Validator checks =
-                Validator.forInstanceOf(OmniPaxosProperties.class, (bound, errors) -> bound.validate(bound, errors));
+                Validator.forInstanceOf(OmniPaxosConfig.class, (bound, errors) -> bound.validate(bound, errors));
         return new DerivedSettings(
                 Binder.get(environment)
-                        .bind("omnipaxos", Bindable.of(OmniPaxosProperties.class), new ValidationBindHandler(checks))
+                        .bind("omnipaxos", Bindable.of(OmniPaxosConfig.class), new ValidationBindHandler(checks))
                         .get(),
                 "host");
     }

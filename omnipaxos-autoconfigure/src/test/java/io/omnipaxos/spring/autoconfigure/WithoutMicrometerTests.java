@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.Repository;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;

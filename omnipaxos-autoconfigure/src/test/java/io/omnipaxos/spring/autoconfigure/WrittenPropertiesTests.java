@@ -2,9 +2,9 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.spring.binding.PropertyBinder;
-import io.omnipaxos.spring.binding.StorageDirectory;
-import io.omnipaxos.spring.state.MapLimits;
+import io.omnipaxos.internal.binding.PropertyBinder;
+import io.omnipaxos.internal.binding.StorageDirectory;
+import io.omnipaxos.internal.maps.MapLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ import org.springframework.core.io.FileSystemResource;
 @ExtendWith(OutputCaptureExtension.class)
 class WrittenPropertiesTests {
 
-    private static OmniPaxosProperties defaults;
+    private static OmniPaxosConfig defaults;
 
     private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
             .withUserConfiguration(OmniPaxosPropertiesTests.PropertiesConfiguration.class);
@@ -53,7 +53,7 @@ class WrittenPropertiesTests {
     }
 
     static Stream<String> names() {
-        return names("omnipaxos", OmniPaxosProperties.class);
+        return names("omnipaxos", OmniPaxosConfig.class);
     }
 
     private static Stream<String> names(String prefix, Class<?> group) {
@@ -90,12 +90,12 @@ class WrittenPropertiesTests {
                         "OMNIPAXOS_TRANSPORT_PORT", "9090\r",
                         "OMNIPAXOS_PEERS_1", "http://127.0.0.1:8081\r"))
                 .run(context -> {
-                    OmniPaxosProperties properties = properties(context);
+                    OmniPaxosConfig properties = properties(context);
                     assertThat(properties.pid()).isEqualTo(2);
                     assertThat(properties.clusterId()).isEqualTo("orders");
                     assertThat(properties.tickInterval()).isEqualTo(Duration.ofMillis(20));
                     assertThat(properties.participate()).isFalse();
-                    assertThat(properties.storage().type()).isEqualTo(OmniPaxosProperties.Storage.Type.MEMORY);
+                    assertThat(properties.storage().type()).isEqualTo(OmniPaxosConfig.Storage.Type.MEMORY);
                     assertThat(properties.transport().maxMessageSize().toMegabytes())
                             .isEqualTo(2);
                     assertThat(properties.transport().port()).isEqualTo(9090);
@@ -374,9 +374,9 @@ class WrittenPropertiesTests {
         return StorageDirectory.of(written, Path.of("omnipaxos", "omnipaxos", "1"));
     }
 
-    private static OmniPaxosProperties properties(AssertableApplicationContext context) {
+    private static OmniPaxosConfig properties(AssertableApplicationContext context) {
         assertThat(context).hasNotFailed();
-        return context.getBean(OmniPaxosProperties.class);
+        return context.getBean(OmniPaxosConfig.class);
     }
 
     private ApplicationContextRunner environment(Map<String, Object> variables) {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.redis.TestRedis;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.node.RestartableNode;
-import io.omnipaxos.spring.redis.TestRedis;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,8 +2,8 @@ package io.omnipaxos.spring.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.node.ElectionAlgorithm;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;

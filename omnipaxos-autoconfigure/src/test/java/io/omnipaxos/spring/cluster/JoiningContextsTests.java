@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.NodeStatus;
-import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.net.URI;

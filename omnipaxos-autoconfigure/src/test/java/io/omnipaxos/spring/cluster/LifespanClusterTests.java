@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.LeaderOnly;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,10 +6,10 @@ import static io.omnipaxos.spring.cluster.RecordedServicesTests.releasedSchema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.io.IOException;

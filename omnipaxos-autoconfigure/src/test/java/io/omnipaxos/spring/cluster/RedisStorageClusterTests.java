@@ -3,9 +3,9 @@ package io.omnipaxos.spring.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.redis.TestRedis;
 import io.omnipaxos.node.NodeStatus;
-import io.omnipaxos.spring.node.RestartableNode;
-import io.omnipaxos.spring.redis.TestRedis;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.internal.node.AdvertisedUrls;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
-import io.omnipaxos.spring.node.AdvertisedUrls;
 import io.omnipaxos.spring.routing.LeaderHttpRequestInterceptor;
 import java.net.URI;
 import java.net.http.HttpClient;

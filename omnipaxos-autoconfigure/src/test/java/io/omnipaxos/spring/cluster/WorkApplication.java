@@ -2,13 +2,13 @@ package io.omnipaxos.spring.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.RunOnce;
 import io.omnipaxos.spring.RunOnceTasks;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.scheduling.JobKey;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.KeyedJob;

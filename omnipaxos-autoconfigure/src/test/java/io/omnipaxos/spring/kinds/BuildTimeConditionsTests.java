@@ -3,13 +3,13 @@ package io.omnipaxos.spring.kinds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosEndpointAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosHealthAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosInfoAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosRedisStorageAutoConfiguration;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;

@@ -3,9 +3,9 @@ package io.omnipaxos.spring.kinds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.node.NodeStart;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.node.NodeStart;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.io.IOException;

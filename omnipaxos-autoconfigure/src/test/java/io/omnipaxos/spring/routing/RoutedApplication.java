@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.routing;
 
+import io.omnipaxos.internal.guard.LeaderOnlyCalls;
+import io.omnipaxos.internal.guard.LeaderOnlyCalls.Outcome;
+import io.omnipaxos.internal.node.AdvertisedUrls;
 import io.omnipaxos.spring.FakeLeadership;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls.Outcome;
-import io.omnipaxos.spring.node.AdvertisedUrls;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,9 +3,9 @@ package io.omnipaxos.spring.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.guard.LeaderOnlyCalls.Outcome;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls.Outcome;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.export.SlowExport;
+import io.omnipaxos.internal.actuate.JobDescription;
+import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.internal.jobs.launch.JobRegistrar;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
 import io.omnipaxos.spring.LeaderOnly;
-import io.omnipaxos.spring.actuate.JobDescription;
-import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosHealthAutoConfiguration;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;

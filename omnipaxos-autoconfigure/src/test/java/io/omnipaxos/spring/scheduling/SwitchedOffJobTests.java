@@ -3,8 +3,8 @@ package io.omnipaxos.spring.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.service.job.JobRecord;
-import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.spring.LeaderOnly;

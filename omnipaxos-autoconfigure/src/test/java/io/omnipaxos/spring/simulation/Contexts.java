@@ -1,17 +1,17 @@
 package io.omnipaxos.spring.simulation;
 
+import io.omnipaxos.internal.callback.LeadershipCallbacks;
+import io.omnipaxos.internal.node.AdmissionEnd;
+import io.omnipaxos.internal.node.LifeCycles;
+import io.omnipaxos.internal.node.NodeCandidacy;
+import io.omnipaxos.internal.node.NodeEnd;
+import io.omnipaxos.internal.node.NodeLifeCycle;
+import io.omnipaxos.internal.node.NodeSource;
+import io.omnipaxos.internal.node.NodeStart;
+import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.scope.TenureScope;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.callback.LeadershipCallbacks;
-import io.omnipaxos.spring.node.AdmissionEnd;
-import io.omnipaxos.spring.node.LifeCycles;
-import io.omnipaxos.spring.node.NodeCandidacy;
-import io.omnipaxos.spring.node.NodeEnd;
-import io.omnipaxos.spring.node.NodeLifeCycle;
-import io.omnipaxos.spring.node.NodeSource;
-import io.omnipaxos.spring.node.NodeStart;
-import io.omnipaxos.spring.node.RestartableNode;
 import io.omnipaxos.spring.observation.Activities;
-import io.omnipaxos.spring.scope.TenureScope;
 import java.util.List;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.util.ClassUtils;

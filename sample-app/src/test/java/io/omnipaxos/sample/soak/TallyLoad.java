@@ -1,9 +1,9 @@
 package io.omnipaxos.sample.soak;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.AppendException.Outcome;
 import io.omnipaxos.node.Committed;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

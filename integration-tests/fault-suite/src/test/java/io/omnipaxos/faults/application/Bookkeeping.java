@@ -1,7 +1,7 @@
 package io.omnipaxos.faults.application;
 
 import io.omnipaxos.faults.history.Recorder;
-import io.omnipaxos.service.job.JobService;
+import io.omnipaxos.internal.service.job.JobService;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -2,8 +2,8 @@ package io.omnipaxos.faults.application;
 
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.workload.Workload;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.service.job.JobRecord;
-import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import java.util.HashSet;

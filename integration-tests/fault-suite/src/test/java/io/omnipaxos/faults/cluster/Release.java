@@ -1,5 +1,6 @@
 package io.omnipaxos.faults.cluster;
 
+import io.omnipaxos.fixtures.MovedClasses;
 import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +38,7 @@ public record Release(String name, List<Path> classPath) {
             if (jars.isEmpty()) {
                 throw new IllegalArgumentException(directory + " contains no jars of the library");
             }
-            Stream<Path> others = absent().classPath.stream();
+            Stream<Path> others = absent().classPath.stream().map(MovedClasses::forLastRelease);
             return new Release(
                     directory.getFileName().toString(),
                     Stream.concat(jars.stream(), others).toList());

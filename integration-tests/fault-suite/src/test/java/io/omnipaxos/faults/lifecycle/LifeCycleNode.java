@@ -1,5 +1,6 @@
 package io.omnipaxos.faults.lifecycle;
 
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.LeaderElectedEvent;
@@ -9,7 +10,6 @@ import io.omnipaxos.spring.NamedLeaderElectedEvent;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
 import io.omnipaxos.spring.WhileLeader;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

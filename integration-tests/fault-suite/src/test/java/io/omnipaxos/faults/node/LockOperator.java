@@ -1,10 +1,10 @@
 package io.omnipaxos.faults.node;
 
-import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.coordination.LockRelease;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.workload.Workload;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.LockRelease;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -3,7 +3,6 @@ package io.omnipaxos.faults.node;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.omnipaxos.coordination.Coordinator;
 import io.omnipaxos.faults.application.Bookkeeping;
 import io.omnipaxos.faults.application.Comparison;
 import io.omnipaxos.faults.application.Guides;
@@ -18,8 +17,9 @@ import io.omnipaxos.faults.workload.ShutdownLockHolder;
 import io.omnipaxos.faults.workload.Transactions;
 import io.omnipaxos.faults.workload.Workload;
 import io.omnipaxos.faults.workload.Workload.Group;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.lock.FencedLocks;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;

@@ -2,9 +2,9 @@ package io.omnipaxos.faults.workload;
 
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.JobRecord;
-import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.JobStatus;

@@ -20,16 +20,16 @@ public final class NodeOnHost {
     }
 
     public static NodeOnHost bind(Environment environment, String hostName) {
-        OmniPaxosProperties properties = Binder.get(environment)
+        OmniPaxosConfig properties = Binder.get(environment)
                 .bind(
                         "omnipaxos",
-                        Bindable.of(OmniPaxosProperties.class),
+                        Bindable.of(OmniPaxosConfig.class),
                         new ValidationBindHandler(new ChecksOnHost(hostName)))
                 .get();
         return new NodeOnHost(new DerivedSettings(properties, hostName));
     }
 
-    public OmniPaxosProperties properties() {
+    public OmniPaxosConfig properties() {
         return settings.properties();
     }
 
@@ -58,12 +58,12 @@ public final class NodeOnHost {
     private record ChecksOnHost(String hostName) implements Validator {
         @Override
         public boolean supports(Class<?> type) {
-            return type == OmniPaxosProperties.class;
+            return type == OmniPaxosConfig.class;
         }
 
         @Override
         public void validate(Object target, Errors errors) {
-            new PropertyChecks(new DerivedSettings((OmniPaxosProperties) target, hostName), errors).run();
+            new PropertyChecks(new DerivedSettings((OmniPaxosConfig) target, hostName), errors).run();
         }
     }
 }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
 import io.omnipaxos.spring.state.ReplicatedLog;
 import java.io.IOException;
 import java.net.URI;
@@ -161,7 +161,7 @@ class ElectionExampleTests {
                             + (node == 1 ? "," + priority.toUri() : ""));
         }
         await().until(nodes.get(1).getBean(Leadership.class)::isLeader);
-        assertThat(nodes.get(1).getBean(OmniPaxosProperties.class).peers()).hasSize(5);
+        assertThat(nodes.get(1).getBean(OmniPaxosConfig.class).peers()).hasSize(5);
 
         List.of(3, 4, 5).forEach(node -> nodes.remove(node).close());
 

@@ -3,7 +3,7 @@ package io.omnipaxos.spring.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.fixtures.Repository;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
@@ -143,7 +143,7 @@ class ReadmeTests {
     void theExampleIsOneOfThreeNodesOnOneMachine() throws IOException {
         StandardEnvironment environment = environment(threeNodes());
 
-        OmniPaxosProperties properties = bind(environment);
+        OmniPaxosConfig properties = bind(environment);
 
         assertThat(properties.pid()).isEqualTo(2);
         assertThat(properties.peers()).containsOnlyKeys("1", "2", "3");
@@ -173,7 +173,7 @@ class ReadmeTests {
     void theQuorumSizesOfTheExampleAreValidWithoutTheirCommentSigns() throws IOException {
         String yaml = threeNodes().replace("\n  # ", "\n  ");
 
-        assertThat(bind(environment(yaml)).flexibleQuorum()).isEqualTo(new OmniPaxosProperties.FlexibleQuorum(2, 2));
+        assertThat(bind(environment(yaml)).flexibleQuorum()).isEqualTo(new OmniPaxosConfig.FlexibleQuorum(2, 2));
     }
 
     @Test
@@ -204,12 +204,9 @@ class ReadmeTests {
         return environment;
     }
 
-    private static OmniPaxosProperties bind(StandardEnvironment environment) {
+    private static OmniPaxosConfig bind(StandardEnvironment environment) {
         return Binder.get(environment)
-                .bind(
-                        "omnipaxos",
-                        Bindable.of(OmniPaxosProperties.class),
-                        new ValidationBindHandler(new ItsOwnValidator()))
+                .bind("omnipaxos", Bindable.of(OmniPaxosConfig.class), new ValidationBindHandler(new ItsOwnValidator()))
                 .get();
     }
 
@@ -233,12 +230,12 @@ class ReadmeTests {
     private static final class ItsOwnValidator implements Validator {
         @Override
         public boolean supports(Class<?> type) {
-            return type == OmniPaxosProperties.class;
+            return type == OmniPaxosConfig.class;
         }
 
         @Override
         public void validate(Object target, Errors errors) {
-            ((OmniPaxosProperties) target).validate(target, errors);
+            ((OmniPaxosConfig) target).validate(target, errors);
         }
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.FreePorts;
+import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
-import io.omnipaxos.spring.node.RestartableNode;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,9 @@
 package io.omnipaxos.internal.database;
 
-import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
-import io.omnipaxos.database.ClusterView;
-import io.omnipaxos.database.Participant;
 import io.omnipaxos.effect.Failover;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.admission.Admissions;
 import io.omnipaxos.internal.concurrent.LoopThread;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.runtime.ClusterLeadership;

@@ -1,8 +1,7 @@
 package io.omnipaxos.internal.database;
 
-import io.omnipaxos.apply.Session;
-import io.omnipaxos.database.ClusterView;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.apply.Session;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.NodeSessions;
 import io.omnipaxos.internal.slots.Slots;

@@ -1,4 +1,7 @@
-/** The log in a database, as a node runs it. Not API. */
+/**
+ * A log and sessions in the tables of a shared database. The rules are numbered as in the safety argument of {@code DatabaseReplica},
+ * which starts no threads. {@code DatabaseLog} runs it. This package contains no SQL.
+ */
 @NullMarked
 package io.omnipaxos.internal.database;
 

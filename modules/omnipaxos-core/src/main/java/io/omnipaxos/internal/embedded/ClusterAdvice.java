@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.embedded;
 
 import io.omnipaxos.cluster.ClusterIdentity;
+import io.omnipaxos.internal.identity.Clearance;
 import io.omnipaxos.node.ClusterStatus;
-import io.omnipaxos.replica.Clearance;
 import io.omnipaxos.replica.ReplicaStatus;
 import java.util.UUID;
 import java.util.function.Predicate;

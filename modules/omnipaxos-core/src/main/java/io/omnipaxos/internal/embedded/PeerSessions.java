@@ -1,13 +1,14 @@
 package io.omnipaxos.internal.embedded;
 
-import io.omnipaxos.admission.Admissions;
-import io.omnipaxos.apply.AppliedState;
-import io.omnipaxos.apply.Session;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.admission.Admissions;
+import io.omnipaxos.internal.apply.AppliedState;
+import io.omnipaxos.internal.apply.Session;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.NodeSessions;
+import io.omnipaxos.internal.runtime.SessionLog;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.message.Envelope;
@@ -17,7 +18,6 @@ import io.omnipaxos.message.LearningMessage.Stopping;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeSettings;
-import io.omnipaxos.node.SessionLog;
 import io.omnipaxos.transport.Transport;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.embedded;
 
-import io.omnipaxos.apply.Session;
+import io.omnipaxos.internal.apply.Session;
 import io.omnipaxos.message.LearningMessage.SessionAges;
 import java.util.Map;
 import java.util.Set;

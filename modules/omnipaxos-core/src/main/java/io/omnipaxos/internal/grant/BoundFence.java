@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.grant;
 
-import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.admission.Nesting;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.WorkContext;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.runtime;
 
-import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.node.Host;
 import io.omnipaxos.node.NodeObserver;

@@ -4,7 +4,6 @@ import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeEvent;
 import io.omnipaxos.node.NodeObserver;
-import io.omnipaxos.node.SessionLog;
 import java.util.concurrent.CompletableFuture;
 
 /** The part of a session log that is the same in both modes. Subclasses decide how sessions are renewed and when they expire. */

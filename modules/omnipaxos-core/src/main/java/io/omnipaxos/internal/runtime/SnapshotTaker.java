@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.runtime;
 
-import io.omnipaxos.apply.Applier;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.apply.Applier;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.node.SnapshotException;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.tenure;
 
-import io.omnipaxos.admission.Admissions;
+import io.omnipaxos.internal.admission.Admissions;
 import io.omnipaxos.internal.concurrent.MemoryRetry;
 
 /** The parts of a {@link LocalLeadership} during one start of its node. */

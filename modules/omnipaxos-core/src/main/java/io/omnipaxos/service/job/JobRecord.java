@@ -27,7 +27,8 @@ public record JobRecord(
         List<Long> requestedReruns,
         List<Long> madeUpTimes) {
 
-    static final int MAX_REQUESTED_RERUNS = 100;
+    /** @hidden */
+    public static final int MAX_REQUESTED_RERUNS = 100;
 
     /**
      * Counts over the lifetime of the record.
@@ -39,7 +40,8 @@ public record JobRecord(
      */
     public record Totals(long started, long interrupted, long missed, long skipped) {
 
-        Totals plus(long moreStarted, long moreInterrupted, long moreMissed, long moreSkipped) {
+        /** @hidden */
+        public Totals plus(long moreStarted, long moreInterrupted, long moreMissed, long moreSkipped) {
             return new Totals(
                     started + moreStarted, interrupted + moreInterrupted, missed + moreMissed, skipped + moreSkipped);
         }

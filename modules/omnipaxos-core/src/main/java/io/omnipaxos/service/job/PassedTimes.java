@@ -46,7 +46,8 @@ public record PassedTimes(long first, long last, long count, Reason reason, Stri
         return first <= time && time <= last;
     }
 
-    PassedTimes of(String key) {
+    /** @hidden */
+    public PassedTimes of(String key) {
         return new PassedTimes(first, last, count, reason, key);
     }
 }

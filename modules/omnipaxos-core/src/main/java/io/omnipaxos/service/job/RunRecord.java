@@ -79,7 +79,8 @@ public record RunRecord(
             this(schedule, trigger, scheduledAt, startedAt, node, attempt, null);
         }
 
-        Claim onHost(@Nullable String name) {
+        /** @hidden */
+        public Claim onHost(@Nullable String name) {
             return new Claim(schedule, trigger, scheduledAt, startedAt, node, attempt, name);
         }
 
@@ -117,11 +118,13 @@ public record RunRecord(
         return new RunRecord(id, claim, result, duration, thrown, pending, cancelRequested);
     }
 
-    RunRecord withRerunPending(boolean pending) {
+    /** @hidden */
+    public RunRecord withRerunPending(boolean pending) {
         return new RunRecord(id, claim, outcome, durationMillis, error, pending, cancelRequested);
     }
 
-    RunRecord withCancelRequested() {
+    /** @hidden */
+    public RunRecord withCancelRequested() {
         return new RunRecord(id, claim, outcome, durationMillis, error, rerunPending, true);
     }
 }

@@ -11,7 +11,8 @@ package io.omnipaxos.service.job;
  */
 public record ScheduleRecord(String key, boolean cron, long cursor, long deferredUntil, StartedTimes started) {
 
-    ScheduleRecord movedTo(long next, StartedTimes nextStarted) {
+    /** @hidden */
+    public ScheduleRecord movedTo(long next, StartedTimes nextStarted) {
         return new ScheduleRecord(key, cron, next, deferredUntil, nextStarted);
     }
 }

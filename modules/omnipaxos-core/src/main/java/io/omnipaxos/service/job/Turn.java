@@ -9,9 +9,11 @@ package io.omnipaxos.service.job;
  */
 public record Turn(long token, long sequence) {
 
-    static final Turn NONE = new Turn(0, 0);
+    /** @hidden */
+    public static final Turn NONE = new Turn(0, 0);
 
-    boolean isAfter(Turn other) {
+    /** @hidden */
+    public boolean isAfter(Turn other) {
         return token != other.token ? token > other.token : sequence > other.sequence;
     }
 }

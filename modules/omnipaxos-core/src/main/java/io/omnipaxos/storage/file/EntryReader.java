@@ -1,9 +1,10 @@
 package io.omnipaxos.storage.file;
 
+import io.omnipaxos.internal.storage.file.OpenFile;
+import io.omnipaxos.internal.wire.EntryEncoding;
 import io.omnipaxos.log.EntryBatch;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.storage.file.SparseIndex.Point;
-import io.omnipaxos.wire.EntryEncoding;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.omnipaxos.storage.file;
 
+import io.omnipaxos.internal.wire.EntryEncoding;
 import io.omnipaxos.storage.StorageException;
-import io.omnipaxos.wire.EntryEncoding;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.UUID;

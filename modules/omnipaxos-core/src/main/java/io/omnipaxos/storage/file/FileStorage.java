@@ -4,11 +4,12 @@ import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.DurableState;
 import io.omnipaxos.effect.SnapshotPart;
 import io.omnipaxos.effect.WriteBatch;
+import io.omnipaxos.internal.storage.RecentEntries;
+import io.omnipaxos.internal.storage.SnapshotReception;
+import io.omnipaxos.internal.storage.file.FileLayer;
 import io.omnipaxos.log.EntryBatch;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.SnapshotInfo;
-import io.omnipaxos.storage.RecentEntries;
-import io.omnipaxos.storage.SnapshotReception;
 import io.omnipaxos.storage.SnapshotWriter;
 import io.omnipaxos.storage.Storage;
 import io.omnipaxos.storage.StorageException;
@@ -100,6 +101,7 @@ public final class FileStorage implements Storage {
      * As {@link #open(FileStorageSettings)}, on another file system than the one of this machine: a simulated one.
      *
      * @throws StorageException as above
+     * @hidden
      */
     public static FileStorage open(FileStorageSettings settings, FileLayer layer) {
         Path directory = settings.directory();

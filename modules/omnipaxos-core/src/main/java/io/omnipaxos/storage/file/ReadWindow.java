@@ -1,5 +1,6 @@
 package io.omnipaxos.storage.file;
 
+import io.omnipaxos.internal.storage.file.OpenFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -2,9 +2,9 @@ package io.omnipaxos.storage.file;
 
 import io.omnipaxos.effect.LogWrite;
 import io.omnipaxos.effect.WriteBatch;
+import io.omnipaxos.internal.wire.EntryEncoding;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.storage.Encoding;
-import io.omnipaxos.wire.EntryEncoding;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -1,9 +1,10 @@
 package io.omnipaxos.storage.file;
 
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.storage.file.OpenFile;
+import io.omnipaxos.internal.wire.EntryEncoding;
 import io.omnipaxos.log.SnapshotInfo;
 import io.omnipaxos.storage.StorageException;
-import io.omnipaxos.wire.EntryEncoding;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.omnipaxos.internal.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.apply.Session;
+import io.omnipaxos.internal.apply.Session;
 import io.omnipaxos.message.LearningMessage.SessionAges;
 import java.util.Map;
 import java.util.TreeMap;

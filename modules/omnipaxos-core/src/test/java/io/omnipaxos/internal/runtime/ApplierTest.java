@@ -7,11 +7,11 @@ import static io.omnipaxos.node.StoredLog.newest;
 import static io.omnipaxos.node.StoredLog.newestContent;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.apply.AppliedState;
-import io.omnipaxos.apply.Applier;
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.apply.AppliedState;
+import io.omnipaxos.internal.apply.Applier;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.Fingerprint;
 import io.omnipaxos.log.LeadershipEntry;

@@ -3,9 +3,9 @@ package io.omnipaxos.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnipaxos.apply.AppliedState;
-import io.omnipaxos.apply.Journal;
-import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.apply.AppliedState;
+import io.omnipaxos.internal.apply.Journal;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.node.AppendException;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.effect.LogWrite;
 import io.omnipaxos.effect.WriteBatch;
+import io.omnipaxos.internal.simulation.SimulatedFileSystem;
+import io.omnipaxos.internal.storage.RecentEntries;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
 import io.omnipaxos.log.ProposalId;
-import io.omnipaxos.simulation.SimulatedFileSystem;
-import io.omnipaxos.storage.RecentEntries;
 import io.omnipaxos.storage.SnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Path;

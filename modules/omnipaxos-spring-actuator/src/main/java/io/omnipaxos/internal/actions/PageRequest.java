@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.actions;
 
+import io.omnipaxos.internal.json.Json;
 import io.omnipaxos.spring.actuate.ActionDescription;
-import io.omnipaxos.spring.json.Json;
 import java.security.Principal;
 import java.util.HashMap;
 import java.util.Map;

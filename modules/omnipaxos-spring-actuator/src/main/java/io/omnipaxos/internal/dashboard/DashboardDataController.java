@@ -1,10 +1,10 @@
 package io.omnipaxos.internal.dashboard;
 
 import io.omnipaxos.internal.actions.PageRequest;
+import io.omnipaxos.internal.actuate.MadeByConfiguration;
+import io.omnipaxos.internal.json.Json;
 import io.omnipaxos.internal.overview.PageDetails;
 import io.omnipaxos.internal.overview.Reply;
-import io.omnipaxos.spring.actuate.MadeByConfiguration;
-import io.omnipaxos.spring.json.Json;
 import java.security.Principal;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.dashboard;
 
+import io.omnipaxos.internal.actuate.OmniPaxosEndpoint;
 import io.omnipaxos.spring.actuate.ActionDescription;
-import io.omnipaxos.spring.actuate.OmniPaxosEndpoint;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

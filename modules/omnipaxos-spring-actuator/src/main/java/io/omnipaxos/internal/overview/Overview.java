@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.overview;
 
-import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.coordination.SessionStatus;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.SessionStatus;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.report.JobRow;
 import io.omnipaxos.internal.lifecycle.TaskStatus;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.overview;
 
+import io.omnipaxos.internal.json.Json;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.spring.json.Json;
 import java.security.Principal;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.overview;
 
-import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.coordination.LockStatus;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.LockStatus;
 import io.omnipaxos.internal.grant.Orphans;
 import io.omnipaxos.internal.observation.CachedScan;
 import io.omnipaxos.internal.overview.Problem.Kind;

@@ -1,7 +1,8 @@
 package io.omnipaxos.spring.actuate;
 
-import io.omnipaxos.spring.actuate.NodeDescription.ConfigurationDescription;
-import io.omnipaxos.spring.actuate.NodeDescription.LeaderDescription;
+import io.omnipaxos.internal.actuate.Description;
+import io.omnipaxos.internal.actuate.NodeDescription.ConfigurationDescription;
+import io.omnipaxos.internal.actuate.NodeDescription.LeaderDescription;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,27 +24,34 @@ public record ActionDescription(
         @Nullable ConfigurationDescription configuration,
         @Nullable Long snapshotIndex) {
 
-    static ActionDescription done(String action, String message) {
+    /** @hidden */
+    public static ActionDescription done(String action, String message) {
         return new ActionDescription(action, "DONE", message, null, null, null);
     }
 
-    static ActionDescription done(String action, String message, ConfigurationDescription configuration) {
+    /** @hidden */
+    public static ActionDescription done(String action, String message, ConfigurationDescription configuration) {
         return new ActionDescription(action, "DONE", message, null, configuration, null);
     }
 
-    static ActionDescription done(String action, String message, long snapshotIndex) {
+    /** @hidden */
+    public static ActionDescription done(String action, String message, long snapshotIndex) {
         return new ActionDescription(action, "DONE", message, null, null, snapshotIndex);
     }
 
-    static ActionDescription continues(String action, String message) {
+    /** @hidden */
+    public static ActionDescription continues(String action, String message) {
         return new ActionDescription(action, "CONTINUES", message, null, null, null);
     }
 
-    static ActionDescription failed(String action, String message) {
+    /** @hidden */
+    public static ActionDescription failed(String action, String message) {
         return new ActionDescription(action, "FAILED", message, null, null, null);
     }
 
-    static ActionDescription refused(@Nullable String action, String message, @Nullable LeaderDescription leader) {
+    /** @hidden */
+    public static ActionDescription refused(
+            @Nullable String action, String message, @Nullable LeaderDescription leader) {
         return new ActionDescription(action, "REFUSED", message, leader, null, null);
     }
 }

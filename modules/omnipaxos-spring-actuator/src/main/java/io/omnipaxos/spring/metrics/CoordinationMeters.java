@@ -4,13 +4,13 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.coordination.SessionStatus;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.SessionStatus;
+import io.omnipaxos.internal.node.NodeStart;
 import io.omnipaxos.internal.overview.StuckLocks;
 import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.spring.NamedLeaderChangedEvent;
-import io.omnipaxos.spring.node.NodeStart;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +34,7 @@ public final class CoordinationMeters implements SmartLifecycle {
 
     private @Nullable StuckLocks stuckLocks;
 
+    /** @hidden */
     public CoordinationMeters(MeterRegistry registry, Coordinator coordinator) {
         this.registry = registry;
         this.coordinator = coordinator;

@@ -6,13 +6,13 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
+import io.omnipaxos.internal.guard.LeaderOnlyCalls;
+import io.omnipaxos.internal.guard.LeaderOnlyCalls.Outcome;
+import io.omnipaxos.internal.node.NodeStart;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.NodeStatus.State;
 import io.omnipaxos.spring.LeaderChangedEvent;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls;
-import io.omnipaxos.spring.guard.LeaderOnlyCalls.Outcome;
-import io.omnipaxos.spring.node.NodeStart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +49,7 @@ public final class NodeMeters implements SmartLifecycle, NodeObserver {
      * Creates the meters without registering them.
      *
      * @param status of the node, empty before its first start
+     * @hidden
      */
     public NodeMeters(MeterRegistry registry, Supplier<Optional<NodeStatus>> status, LeaderOnlyCalls calls) {
         this.registry = registry;

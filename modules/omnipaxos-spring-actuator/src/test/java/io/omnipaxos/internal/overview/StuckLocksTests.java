@@ -7,8 +7,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 import static org.mockito.Mockito.withSettings;
 
-import io.omnipaxos.coordination.Coordinator;
-import io.omnipaxos.coordination.LockStatus;
+import io.omnipaxos.internal.coordination.Coordinator;
+import io.omnipaxos.internal.coordination.LockStatus;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.grant.Orphans;
 import io.omnipaxos.internal.overview.StuckLocks.Reason;

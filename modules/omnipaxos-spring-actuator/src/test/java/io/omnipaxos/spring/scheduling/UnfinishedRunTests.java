@@ -3,15 +3,15 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.actuate.JobDescription;
 import io.omnipaxos.internal.jobs.runtime.JobOptions;
-import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.internal.service.job.JobCommand;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.service.job.JobRecord;
-import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.Share;
-import io.omnipaxos.spring.actuate.JobDescription;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;
 import java.time.Instant;

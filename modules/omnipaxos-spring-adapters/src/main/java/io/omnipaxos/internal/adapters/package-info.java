@@ -1,4 +1,7 @@
-/** Code that the adapters for ShedLock and Spring Integration share. */
+/**
+ * Runs listener containers and other lifecycle components only on the node that holds a leadership. Also has the code that the
+ * adapters for ShedLock and Spring Integration share.
+ */
 @NullMarked
 package io.omnipaxos.internal.adapters;
 

@@ -1,13 +1,13 @@
 package io.omnipaxos.spring.test;
 
 import io.omnipaxos.internal.node.AbstractLifecycle;
+import io.omnipaxos.internal.node.BeanLeadership;
+import io.omnipaxos.internal.node.NodeCandidacy;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Mode;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties.Storage;
-import io.omnipaxos.spring.node.BeanLeadership;
-import io.omnipaxos.spring.node.NodeCandidacy;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig.Mode;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig.Storage;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.util.List;
@@ -67,7 +67,7 @@ final class ContextPause extends AbstractLifecycle implements ApplicationListene
                         names.find(name).filter(named -> named.isLeader()).isPresent())
                 .toList();
         // The cache closes a paused context without resuming it, so a stored pause would never end.
-        OmniPaxosProperties properties = context.getBean(OmniPaxosProperties.class);
+        OmniPaxosConfig properties = context.getBean(OmniPaxosConfig.class);
         if (properties.mode() != Mode.EMBEDDED || properties.storage().type() != Storage.Type.MEMORY) {
             return;
         }

@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.test;
 
+import io.omnipaxos.internal.node.BeanLeadership;
 import io.omnipaxos.node.NodeSettings;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
-import io.omnipaxos.spring.node.BeanLeadership;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ApplicationContextEvent;
@@ -22,8 +22,8 @@ record LeaderBeforeTests(ApplicationContext context) implements ApplicationListe
 
     static boolean isAlone(ApplicationContext context) {
         NodeSettings node = context.getBeanProvider(NodeSettings.class).getIfAvailable();
-        OmniPaxosProperties properties =
-                context.getBeanProvider(OmniPaxosProperties.class).getIfAvailable();
+        OmniPaxosConfig properties =
+                context.getBeanProvider(OmniPaxosConfig.class).getIfAvailable();
         return node != null
                 && node.configuration().nodes().size() == 1
                 && properties != null

@@ -1,14 +1,14 @@
 package io.omnipaxos.spring.test;
 
+import io.omnipaxos.internal.callback.CallbackPostProcessor;
+import io.omnipaxos.internal.guard.LeaderOnlyPostProcessor;
+import io.omnipaxos.internal.guard.LeaderOnlyVerifier;
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OnLeaderChanged;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
 import io.omnipaxos.spring.WhileLeader;
-import io.omnipaxos.spring.callback.CallbackPostProcessor;
-import io.omnipaxos.spring.guard.LeaderOnlyPostProcessor;
-import io.omnipaxos.spring.guard.LeaderOnlyVerifier;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;

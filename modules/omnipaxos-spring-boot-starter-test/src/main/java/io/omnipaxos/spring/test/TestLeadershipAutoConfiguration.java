@@ -1,29 +1,29 @@
 package io.omnipaxos.spring.test;
 
-import io.omnipaxos.apply.Service;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
-import io.omnipaxos.coordination.CoordinationSettings;
-import io.omnipaxos.coordination.Coordinator;
+import io.omnipaxos.internal.apply.Service;
+import io.omnipaxos.internal.callback.ContextLeaderships;
+import io.omnipaxos.internal.callback.LeadershipCallbacks;
+import io.omnipaxos.internal.coordination.CoordinationSettings;
+import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.fencing.Fencing;
 import io.omnipaxos.internal.lifecycle.LeaderTasks;
 import io.omnipaxos.internal.locks.TransactionalLocks;
+import io.omnipaxos.internal.memorylog.MemoryLog;
+import io.omnipaxos.internal.node.ContextServices;
 import io.omnipaxos.internal.node.NodeParts;
 import io.omnipaxos.internal.node.OnDemandLocks;
+import io.omnipaxos.internal.node.PeerUrls;
 import io.omnipaxos.internal.once.RunOnceRecords;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLocks;
-import io.omnipaxos.memorylog.MemoryLog;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
-import io.omnipaxos.spring.autoconfigure.OmniPaxosProperties;
-import io.omnipaxos.spring.callback.ContextLeaderships;
-import io.omnipaxos.spring.callback.LeadershipCallbacks;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
-import io.omnipaxos.spring.node.ContextServices;
-import io.omnipaxos.spring.node.PeerUrls;
 import io.omnipaxos.spring.state.MapStateMachine;
 import io.omnipaxos.spring.state.ReplicatedLog;
 import io.omnipaxos.statemachine.StateMachine;
@@ -53,7 +53,7 @@ final class TestLeadershipAutoConfiguration {
     /** The properties of the node were not checked, as it is switched off: nothing of them is taken that may be wrong. */
     @Bean
     @ConditionalOnMissingBean
-    NodeSettings testNodeSettings(OmniPaxosProperties properties) {
+    NodeSettings testNodeSettings(OmniPaxosConfig properties) {
         Long pid = properties.pid();
         long own = pid == null ? 1 : pid;
         return NodeSettings.defaults(
@@ -109,8 +109,8 @@ final class TestLeadershipAutoConfiguration {
     }
 
     @Bean
-    Coordinator testCoordinator(OmniPaxosProperties properties) {
-        OmniPaxosProperties.Locks locks = properties.locks();
+    Coordinator testCoordinator(OmniPaxosConfig properties) {
+        OmniPaxosConfig.Locks locks = properties.locks();
         return new Coordinator(new CoordinationSettings(
                 null,
                 Duration.ZERO,

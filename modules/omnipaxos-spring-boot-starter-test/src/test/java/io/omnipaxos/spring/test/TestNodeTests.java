@@ -3,8 +3,8 @@ package io.omnipaxos.spring.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.omnipaxos.apply.Services;
 import io.omnipaxos.cluster.ClusterConfiguration;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeSettings;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.admission.Nesting;
+import io.omnipaxos.internal.call.JobRun;
 import io.omnipaxos.internal.concurrent.Confinement;
-import io.omnipaxos.internal.guard.JobRun;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.timers.AsyncCalls;
 import io.omnipaxos.internal.transaction.Listeners;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.internal.guard.FencedMethod;
+import io.omnipaxos.internal.call.FencedMethod;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.internal.guard.Continuation;
-import io.omnipaxos.internal.guard.FencedMethod;
-import io.omnipaxos.internal.guard.JobRun;
+import io.omnipaxos.internal.call.Continuation;
+import io.omnipaxos.internal.call.FencedMethod;
+import io.omnipaxos.internal.call.JobRun;
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.leadership.Leadership;

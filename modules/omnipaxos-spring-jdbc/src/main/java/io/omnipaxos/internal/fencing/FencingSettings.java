@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.internal.guard.FencedMethod;
+import io.omnipaxos.internal.call.FencedMethod;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;

@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.internal.guard.Continuation;
+import io.omnipaxos.internal.call.Continuation;
 import io.omnipaxos.internal.jdbc.Pools;
 import java.lang.reflect.Method;
 import java.sql.Connection;

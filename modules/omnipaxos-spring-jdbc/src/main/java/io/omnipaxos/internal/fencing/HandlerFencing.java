@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.internal.guard.Continuation;
-import io.omnipaxos.internal.guard.JobRun;
+import io.omnipaxos.internal.call.Continuation;
+import io.omnipaxos.internal.call.JobRun;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.StartupFault;
 import java.util.List;

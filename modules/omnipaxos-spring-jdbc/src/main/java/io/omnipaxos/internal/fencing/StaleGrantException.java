@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.admission.Nesting;
 import io.omnipaxos.spring.StaleTokenException;
 
 /** A refused fenced transaction. It has a message of its own, because the row may be gone or show no higher token. */

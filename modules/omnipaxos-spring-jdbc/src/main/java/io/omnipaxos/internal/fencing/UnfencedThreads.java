@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.async.AwaitedPublisher;
-import io.omnipaxos.internal.guard.FencedMethod;
+import io.omnipaxos.internal.call.FencedMethod;
 import io.omnipaxos.spring.StartupFault;
 import io.omnipaxos.spring.WhileLeader;
 import java.util.ArrayDeque;

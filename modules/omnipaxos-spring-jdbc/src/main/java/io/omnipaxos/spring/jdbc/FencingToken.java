@@ -1,8 +1,8 @@
 package io.omnipaxos.spring.jdbc;
 
+import io.omnipaxos.internal.names.CurrentWork;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
-import io.omnipaxos.spring.names.CurrentWork;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.function.LongSupplier;

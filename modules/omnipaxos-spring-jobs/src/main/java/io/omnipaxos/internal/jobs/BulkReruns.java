@@ -5,7 +5,7 @@ import io.omnipaxos.internal.jobs.report.FailedKey;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.runtime.JobEnvironment;
 import io.omnipaxos.internal.keys.KeyNames;
-import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.spring.scheduling.KeyReruns;
 import java.util.ArrayList;
 import java.util.List;

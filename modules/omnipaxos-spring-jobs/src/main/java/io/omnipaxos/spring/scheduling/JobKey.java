@@ -67,8 +67,12 @@ public final class JobKey {
         return listed.key();
     }
 
-    /** A null element becomes a blank key, which is reported as invalid. */
-    static List<ListedKey> listed(@Nullable Collection<JobKey> keys) {
+    /**
+     * A null element becomes a blank key, which is reported as invalid.
+     *
+     * @hidden
+     */
+    public static List<ListedKey> listed(@Nullable Collection<JobKey> keys) {
         if (keys == null) {
             throw new IllegalStateException("The key supplier returned null. Return an empty list for no keys");
         }

@@ -138,7 +138,8 @@ public final class KeyedJobOptions {
         return copy;
     }
 
-    KeyedOptions values() {
+    /** @hidden */
+    public KeyedOptions values() {
         return new KeyedOptions(
                 concurrency,
                 refreshInterval,

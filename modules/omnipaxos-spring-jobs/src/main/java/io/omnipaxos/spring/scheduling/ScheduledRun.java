@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.scheduling;
 
-import io.omnipaxos.internal.jobs.runtime.Run;
+import io.omnipaxos.internal.jobs.runtime.CurrentRun;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -20,6 +20,6 @@ public record ScheduledRun(String job, Instant scheduledTime) {
      *     a run with {@code TestJobs}
      */
     public static Optional<ScheduledRun> current() {
-        return Optional.ofNullable(Run.CURRENT.get());
+        return Optional.ofNullable(CurrentRun.KEY.get()).map(run -> new ScheduledRun(run.job(), run.scheduledTime()));
     }
 }

@@ -3,13 +3,13 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.service.job.JobRecord.Totals;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.PassedTimes.Reason;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.ScheduleRecord;
 import io.omnipaxos.spring.Share;
-import io.omnipaxos.spring.guard.CallObserver;
 import io.omnipaxos.spring.scheduling.SimulatedCluster.Started;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;

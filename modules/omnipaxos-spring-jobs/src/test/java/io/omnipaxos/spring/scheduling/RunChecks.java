@@ -4,10 +4,10 @@ import static io.omnipaxos.spring.scheduling.JobWorld.DRAIN;
 import static io.omnipaxos.spring.scheduling.JobWorld.LONG_AGO;
 import static io.omnipaxos.spring.scheduling.JobWorld.NEVER;
 
+import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.internal.jobs.runtime.RunCall;
-import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.service.job.RunRecord.Outcome;
-import io.omnipaxos.spring.guard.CallObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,11 +3,11 @@ package io.omnipaxos.spring.scheduling;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
-import io.omnipaxos.spring.guard.CallObserver;
 import io.omnipaxos.spring.scheduling.SimulatedCluster.Started;
 import io.omnipaxos.spring.scheduling.SimulatedNode.Fault;
 import java.time.Duration;

@@ -1,15 +1,15 @@
 package io.omnipaxos.spring.scheduling;
 
-import io.omnipaxos.apply.Services;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.internal.service.FeatureLevelAware;
 import io.omnipaxos.internal.service.LeaderTokenAware;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.service.job.JobRecord;
-import io.omnipaxos.service.job.JobService;
 import io.omnipaxos.statemachine.StateMachine;
 import java.time.Duration;
 import java.time.Instant;

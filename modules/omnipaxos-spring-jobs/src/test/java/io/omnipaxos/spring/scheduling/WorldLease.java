@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.scheduling;
 
-import io.omnipaxos.admission.Admissions;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.ClockReading;
 import io.omnipaxos.effect.Lease;
+import io.omnipaxos.internal.admission.Admissions;
 import io.omnipaxos.internal.tenure.work.WorkOwner;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leader;

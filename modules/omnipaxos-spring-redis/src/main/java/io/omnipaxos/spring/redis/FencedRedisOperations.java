@@ -1,11 +1,11 @@
 package io.omnipaxos.spring.redis;
 
+import io.omnipaxos.internal.names.CurrentWork;
+import io.omnipaxos.internal.redis.fencing.EvictionCheck;
+import io.omnipaxos.internal.redis.fencing.TimeLimit;
+import io.omnipaxos.internal.redis.fencing.TokenGuard;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
-import io.omnipaxos.spring.names.CurrentWork;
-import io.omnipaxos.spring.redis.fencing.EvictionCheck;
-import io.omnipaxos.spring.redis.fencing.TimeLimit;
-import io.omnipaxos.spring.redis.fencing.TokenGuard;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.springframework.data.redis.connection.RedisConnectionFactory;

@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.redis;
 
+import io.omnipaxos.internal.redis.fencing.TokenGuard;
 import io.omnipaxos.spring.StaleTokenException;
-import io.omnipaxos.spring.redis.fencing.TokenGuard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

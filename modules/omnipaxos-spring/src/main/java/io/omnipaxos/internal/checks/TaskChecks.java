@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.checks;
 
 import io.omnipaxos.internal.async.Execution;
-import io.omnipaxos.internal.guard.CallFencing;
+import io.omnipaxos.internal.call.CallFencing;
 import io.omnipaxos.internal.reflection.Proxies;
 import io.omnipaxos.internal.transaction.DeclaredTransactions;
 import io.omnipaxos.spring.Exclusive;

@@ -1,4 +1,4 @@
-/** Finds the leadership of a name, or of the calling thread's work. */
+/** Finds the leadership of a name in an annotation, or of the calling thread's work. */
 @NullMarked
 package io.omnipaxos.internal.names;
 

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.once;
 
-import io.omnipaxos.internal.guard.JobRun;
-import io.omnipaxos.internal.guard.Suspensions;
+import io.omnipaxos.internal.call.JobRun;
+import io.omnipaxos.internal.call.Suspensions;
 import io.omnipaxos.internal.outcome.RunFacts;
 import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.transaction.CurrentTransaction;

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.servlet;
 
-import io.omnipaxos.http.server.StreamUpgrade;
-import io.omnipaxos.internal.stream.StreamOutput;
+import io.omnipaxos.internal.http.server.StreamUpgrade;
+import io.omnipaxos.internal.http.stream.StreamOutput;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;

@@ -1,4 +1,4 @@
-/** Handlers that the servlet container instantiates. Not API. */
+/** Serves peers on a servlet container. */
 @NullMarked
 package io.omnipaxos.internal.servlet;
 

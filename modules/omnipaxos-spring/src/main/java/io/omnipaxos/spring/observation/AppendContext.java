@@ -10,7 +10,8 @@ public final class AppendContext extends Observation.Context {
     private final int bytes;
     private volatile @Nullable Committed committed;
 
-    AppendContext(int bytes) {
+    /** @hidden */
+    public AppendContext(int bytes) {
         this.bytes = bytes;
     }
 
@@ -24,7 +25,8 @@ public final class AppendContext extends Observation.Context {
         return committed;
     }
 
-    void committed(Committed result) {
+    /** @hidden */
+    public void committed(Committed result) {
         committed = result;
     }
 }

@@ -9,7 +9,8 @@ public final class CallbackContext extends Observation.Context {
     private final String method;
     private volatile boolean returned;
 
-    CallbackContext(String kind, String method) {
+    /** @hidden */
+    public CallbackContext(String kind, String method) {
         this.kind = kind;
         this.method = method;
     }
@@ -29,7 +30,8 @@ public final class CallbackContext extends Observation.Context {
         return returned;
     }
 
-    void returned() {
+    /** @hidden */
+    public void returned() {
         returned = true;
     }
 }

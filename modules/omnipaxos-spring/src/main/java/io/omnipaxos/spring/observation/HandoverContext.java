@@ -10,7 +10,8 @@ public final class HandoverContext extends Observation.Context {
     private final String reason;
     private volatile @Nullable Boolean inTime;
 
-    HandoverContext(long successor, String reason) {
+    /** @hidden */
+    public HandoverContext(long successor, String reason) {
         this.successor = successor;
         this.reason = reason;
     }
@@ -30,7 +31,8 @@ public final class HandoverContext extends Observation.Context {
         return inTime;
     }
 
-    void over(boolean endedInTime) {
+    /** @hidden */
+    public void over(boolean endedInTime) {
         inTime = endedInTime;
     }
 }

@@ -1,11 +1,11 @@
 package io.omnipaxos.spring.routing;
 
+import io.omnipaxos.internal.node.AdvertisedUrls;
 import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NotLeaderException;
-import io.omnipaxos.spring.node.AdvertisedUrls;
 import java.net.URI;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -23,6 +23,7 @@ public final class LeaderAddress {
      * Creates a resolver that looks up the leader on each use.
      *
      * @param ownPid the pid of this node
+     * @hidden
      */
     public LeaderAddress(long ownPid, Leadership leadership, AdvertisedUrls urls) {
         this(
@@ -39,13 +40,21 @@ public final class LeaderAddress {
         this.urls = urls;
     }
 
-    /** Returns the address of another leadership. */
-    LeaderAddress of(Leadership other) {
+    /**
+     * Returns the address of another leadership.
+     *
+     * @hidden
+     */
+    public LeaderAddress of(Leadership other) {
         return new LeaderAddress(ownPid, other, urls);
     }
 
-    /** Returns the address of the holder of a name, without declaring the name. */
-    LeaderAddress of(Leaderships leaderships, String name) {
+    /**
+     * Returns the address of the holder of a name, without declaring the name.
+     *
+     * @hidden
+     */
+    public LeaderAddress of(Leaderships leaderships, String name) {
         return new LeaderAddress(
                 ownPid,
                 () -> leaderships.leader(name),
@@ -56,17 +65,29 @@ public final class LeaderAddress {
                 urls);
     }
 
-    /** A leader and its base URL, as ASCII and without a slash at its end. */
-    record Located(Leader leader, String base) {
+    /**
+     * A leader and its base URL, as ASCII and without a slash at its end.
+     *
+     * @hidden
+     */
+    public record Located(Leader leader, String base) {
 
-        /** The URL of something on the leader; the path is empty or begins with a slash. */
-        URI resolve(String path) {
+        /**
+         * The URL of something on the leader; the path is empty or begins with a slash.
+         *
+         * @hidden
+         */
+        public URI resolve(String path) {
             return URI.create(base + path);
         }
     }
 
-    /** Whether this node may do the work itself. */
-    boolean isHere() {
+    /**
+     * Whether this node may do the work itself.
+     *
+     * @hidden
+     */
+    public boolean isHere() {
         return here.getAsBoolean();
     }
 
@@ -74,8 +95,9 @@ public final class LeaderAddress {
      * Returns the leader's address if another node is the leader.
      *
      * @throws NotLeaderException if no leader is known, this node is the leader, or the leader's URL is unknown
+     * @hidden
      */
-    Located elsewhere() {
+    public Located elsewhere() {
         Leader leader = known.get().orElseThrow(LeaderAddress::unknown);
         if (leader.pid() == ownPid) {
             // Its lease has just begun or ended: a request must not come back here.

@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.state;
 
-import io.omnipaxos.spring.json.Json;
+import io.omnipaxos.internal.json.Json;
 
 /** Values as JSON. */
 record JsonCodec<V>(Json.Mapping<V> mapping) implements ValueCodec<V> {

@@ -1,18 +1,18 @@
 package io.omnipaxos.spring.state;
 
-import io.omnipaxos.admission.Nesting;
+import io.omnipaxos.internal.admission.Nesting;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.outcome.RunProgress;
+import io.omnipaxos.internal.service.map.MapBudget;
+import io.omnipaxos.internal.service.map.MapCodec;
+import io.omnipaxos.internal.service.map.MapCommand;
+import io.omnipaxos.internal.service.map.MapStore;
 import io.omnipaxos.internal.tenure.work.WorkUnits;
 import io.omnipaxos.leadership.NotLeaderException;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.AppendException.Outcome;
 import io.omnipaxos.node.Committed;
-import io.omnipaxos.service.map.MapBudget;
-import io.omnipaxos.service.map.MapCodec;
-import io.omnipaxos.service.map.MapCommand;
-import io.omnipaxos.service.map.MapStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.state;
 
+import io.omnipaxos.internal.service.map.MapStore;
 import io.omnipaxos.log.Command;
-import io.omnipaxos.service.map.MapStore;
 import io.omnipaxos.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +11,11 @@ public final class MapStateMachine implements StateMachine {
 
     private final MapStore store = new MapStore();
 
-    /** The state itself, which does not depend on Spring. */
+    /**
+     * The state itself, which does not depend on Spring.
+     *
+     * @hidden
+     */
     public MapStore store() {
         return store;
     }

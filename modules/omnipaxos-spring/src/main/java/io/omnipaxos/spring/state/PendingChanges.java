@@ -1,6 +1,6 @@
 package io.omnipaxos.spring.state;
 
-import io.omnipaxos.service.map.RawChange;
+import io.omnipaxos.internal.service.map.RawChange;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

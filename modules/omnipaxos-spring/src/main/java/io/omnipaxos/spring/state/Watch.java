@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.state;
 
-import io.omnipaxos.service.map.MapObserver;
-import io.omnipaxos.service.map.RawChange;
+import io.omnipaxos.internal.service.map.MapObserver;
+import io.omnipaxos.internal.service.map.RawChange;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

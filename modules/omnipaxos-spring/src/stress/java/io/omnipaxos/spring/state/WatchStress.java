@@ -4,11 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import io.omnipaxos.internal.maps.MapLimits;
+import io.omnipaxos.internal.service.map.MapCodec;
+import io.omnipaxos.internal.service.map.MapCommand;
+import io.omnipaxos.internal.service.map.MapOperation;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
-import io.omnipaxos.service.map.MapCodec;
-import io.omnipaxos.service.map.MapCommand;
-import io.omnipaxos.service.map.MapOperation;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;

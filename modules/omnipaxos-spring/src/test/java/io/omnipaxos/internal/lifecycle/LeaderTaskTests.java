@@ -3,7 +3,7 @@ package io.omnipaxos.internal.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.internal.guard.Continuation;
+import io.omnipaxos.internal.call.Continuation;
 import io.omnipaxos.internal.lifecycle.TaskStatus.State;
 import io.omnipaxos.internal.node.ComponentProblem.Kind;
 import io.omnipaxos.internal.tenure.CallbackQueue;

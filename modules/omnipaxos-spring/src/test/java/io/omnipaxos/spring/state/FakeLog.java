@@ -1,10 +1,10 @@
 package io.omnipaxos.spring.state;
 
+import io.omnipaxos.internal.service.map.MapCodec;
+import io.omnipaxos.internal.service.map.MapCommand;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.node.Committed;
-import io.omnipaxos.service.map.MapCodec;
-import io.omnipaxos.service.map.MapCommand;
 import io.omnipaxos.statemachine.StateMachine;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

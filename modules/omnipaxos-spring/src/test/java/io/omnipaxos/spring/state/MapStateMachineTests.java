@@ -3,10 +3,10 @@ package io.omnipaxos.spring.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.omnipaxos.cbor.Utf8;
-import io.omnipaxos.service.map.MapCodec;
-import io.omnipaxos.service.map.MapCommand;
-import io.omnipaxos.service.map.MapOperation;
+import io.omnipaxos.internal.cbor.Utf8;
+import io.omnipaxos.internal.service.map.MapCodec;
+import io.omnipaxos.internal.service.map.MapCommand;
+import io.omnipaxos.internal.service.map.MapOperation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

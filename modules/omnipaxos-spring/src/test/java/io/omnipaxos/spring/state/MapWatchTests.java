@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.omnipaxos.service.map.MapCommand;
-import io.omnipaxos.service.map.MapOperation;
+import io.omnipaxos.internal.service.map.MapCommand;
+import io.omnipaxos.internal.service.map.MapOperation;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.omnipaxos.spring.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnipaxos.cbor.Utf8;
-import io.omnipaxos.service.map.RawChange;
+import io.omnipaxos.internal.cbor.Utf8;
+import io.omnipaxos.internal.service.map.RawChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import io.omnipaxos.internal.service.map.MapCommand;
+import io.omnipaxos.internal.service.map.MapOperation;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.AppendException.Outcome;
 import io.omnipaxos.node.Committed;
-import io.omnipaxos.service.map.MapCommand;
-import io.omnipaxos.service.map.MapOperation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.state;
 
+import io.omnipaxos.internal.maps.MapLimits;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import tools.jackson.databind.json.JsonMapper;

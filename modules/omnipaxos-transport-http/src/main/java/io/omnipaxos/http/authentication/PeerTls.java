@@ -1,7 +1,7 @@
 package io.omnipaxos.http.authentication;
 
-import io.omnipaxos.http.support.SessionCertificates;
-import io.omnipaxos.spring.http.ClientTls;
+import io.omnipaxos.internal.http.connection.ClientTls;
+import io.omnipaxos.internal.http.support.SessionCertificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -98,7 +98,11 @@ public final class PeerTls {
         warnings.check("a peer", chain);
     }
 
-    /** Makes connections to others, whose certificates must be trusted and name the host that was asked for. */
+    /**
+     * Makes connections to others, whose certificates must be trusted and name the host that was asked for.
+     *
+     * @hidden
+     */
     public static ClientTls connecting(Material material) {
         return new ClientTls(material.context(), material.protocols(), material.ciphers());
     }

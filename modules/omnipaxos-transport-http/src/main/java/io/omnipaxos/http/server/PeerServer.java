@@ -1,8 +1,10 @@
 package io.omnipaxos.http.server;
 
+import io.omnipaxos.http.HttpTransport;
 import io.omnipaxos.http.authentication.PeerTls;
-import io.omnipaxos.http.support.TransportTasks;
 import io.omnipaxos.internal.concurrent.Daemons;
+import io.omnipaxos.internal.http.server.PeerEndpoint;
+import io.omnipaxos.internal.http.support.TransportTasks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -50,8 +52,12 @@ public final class PeerServer implements AutoCloseable {
     private static final int PAUSE_MILLIS = 100;
     private static final int THREAD_IDLE_SECONDS = 10;
 
-    /** Enough for the two lanes of many members, for nodes that join, and for what a broken network leaves behind. */
-    static final int MAX_CONNECTIONS = 128;
+    /**
+     * Enough for the two lanes of many members, for nodes that join, and for what a broken network leaves behind.
+     *
+     * @hidden
+     */
+    public static final int MAX_CONNECTIONS = 128;
 
     private final PeerEndpoint endpoint;
     private final long pid;
@@ -66,14 +72,14 @@ public final class PeerServer implements AutoCloseable {
     private @Nullable ServerSocket listening;
 
     /**
-     * Makes a server that is not open yet. Where the endpoint's settings have TLS, it speaks nothing else, and every peer
+     * Makes a server that is not open yet. Where the transport's settings have TLS, it speaks nothing else, and every peer
      * must show a certificate that is trusted.
      *
-     * @param endpoint what it serves
+     * @param transport receives the messages
      * @param port 0 for any free one
      */
-    public PeerServer(PeerEndpoint endpoint, int port) {
-        this(endpoint, port, null);
+    public PeerServer(HttpTransport transport, int port) {
+        this(transport, port, null);
     }
 
     /**
@@ -81,8 +87,8 @@ public final class PeerServer implements AutoCloseable {
      *
      * @param address null for all of them
      */
-    public PeerServer(PeerEndpoint endpoint, int port, @Nullable InetAddress address) {
-        this.endpoint = endpoint;
+    public PeerServer(HttpTransport transport, int port, @Nullable InetAddress address) {
+        this.endpoint = transport.endpoint();
         this.address = address;
         this.requestedPort = port;
         this.tls = endpoint.settings().security().tls();
@@ -117,7 +123,8 @@ public final class PeerServer implements AutoCloseable {
         return listening.getLocalPort();
     }
 
-    int openConnections() {
+    /** @hidden */
+    public int openConnections() {
         return connections.size();
     }
 

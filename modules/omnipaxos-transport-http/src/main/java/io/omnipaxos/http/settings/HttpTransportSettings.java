@@ -1,8 +1,8 @@
 package io.omnipaxos.http.settings;
 
 import io.omnipaxos.http.authentication.PeerSecurity;
-import io.omnipaxos.http.protocol.PeerService;
-import io.omnipaxos.message.MessageLimits;
+import io.omnipaxos.internal.http.protocol.PeerService;
+import io.omnipaxos.internal.wire.MessageLimits;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.NodeSettings;
 import java.net.URI;
@@ -90,6 +90,7 @@ public record HttpTransportSettings(
      *
      * @param base of the node, with its context path
      * @throws IllegalArgumentException if that gives no URL, or one at which nobody would prove to be a node
+     * @hidden
      */
     public URI address(URI base, PeerService service) {
         if (security.restsOnCertificates() && !"https".equalsIgnoreCase(base.getScheme())) {

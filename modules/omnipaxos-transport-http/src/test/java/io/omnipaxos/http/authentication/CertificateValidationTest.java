@@ -120,7 +120,7 @@ class CertificateValidationTest {
     }
 
     private void listen(int port) {
-        server = new PeerServer(receiver.endpoint(), port, InetAddress.getLoopbackAddress());
+        server = new PeerServer(receiver, port, InetAddress.getLoopbackAddress());
         server.open();
     }
 

@@ -91,7 +91,7 @@ class SecretRotationTest {
             former.close();
         }
         HttpTransport transport = Nodes.transport(Nodes.secured(pid, security), addresses::get);
-        PeerServer server = new PeerServer(transport.endpoint(), 0);
+        PeerServer server = new PeerServer(transport, 0);
         server.open();
         addresses.put(pid, URI.create("http://127.0.0.1:" + server.port()));
         Inbox inbox = new Inbox();

@@ -34,7 +34,7 @@ class PlainNode {
         URI own = urls.get(pid);
         var timer = Executors.newSingleThreadScheduledExecutor();
 
-        try (var server = new PeerServer(transport.endpoint(), own.getPort(), InetAddress.getByName(own.getHost()));
+        try (var server = new PeerServer(transport, own.getPort(), InetAddress.getByName(own.getHost()));
                 var node = new OmniPaxosNode(
                         settings,
                         () -> FileStorage.open(files),

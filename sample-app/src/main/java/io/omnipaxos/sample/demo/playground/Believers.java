@@ -2,7 +2,7 @@ package io.omnipaxos.sample.demo.playground;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.election.Election;
-import io.omnipaxos.election.TermBallots;
+import io.omnipaxos.internal.election.TermBallots;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.Elections;
 import io.omnipaxos.node.NodeSettings;

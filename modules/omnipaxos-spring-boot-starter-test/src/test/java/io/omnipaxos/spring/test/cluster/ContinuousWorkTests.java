@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.omnipaxos.internal.actuate.OmniPaxosHealthIndicator;
 import io.omnipaxos.internal.overview.Overview;
 import io.omnipaxos.spring.LeaderElectedEvent;
 import io.omnipaxos.spring.LeaderLifecycle;
 import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.OnLeaderRevoked;
 import io.omnipaxos.spring.WhileLeader;
-import io.omnipaxos.spring.actuate.OmniPaxosHealthIndicator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;

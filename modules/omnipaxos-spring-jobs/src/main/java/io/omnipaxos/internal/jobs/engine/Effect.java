@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.engine;
 
-import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.Turn;
 

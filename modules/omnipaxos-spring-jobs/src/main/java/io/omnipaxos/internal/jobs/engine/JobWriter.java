@@ -1,6 +1,6 @@
 package io.omnipaxos.internal.jobs.engine;
 
-import io.omnipaxos.service.job.JobCommand;
+import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.service.job.Turn;
 import java.util.List;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.omnipaxos.internal.jobs.launch;
 
+import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.internal.jobs.runtime.RunCall;
+import io.omnipaxos.internal.propagation.WorkContextAccessor;
 import io.omnipaxos.leadership.WorkContext;
-import io.omnipaxos.spring.guard.CallObserver;
-import io.omnipaxos.spring.propagation.WorkContextAccessor;
 import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

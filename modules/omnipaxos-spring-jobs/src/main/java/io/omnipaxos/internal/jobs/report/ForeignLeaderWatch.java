@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.jobs.report;
 
 import io.omnipaxos.internal.jobs.runtime.Job;
-import io.omnipaxos.service.job.JobService;
+import io.omnipaxos.internal.service.job.JobService;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.omnipaxos.internal.jobs.runtime;
 
 import io.omnipaxos.internal.keys.DynamicNames;
 import io.omnipaxos.internal.names.LeadershipResolver;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
-import io.omnipaxos.service.job.JobService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;

@@ -1,0 +1,28 @@
+package io.omnipaxos.internal.coordination;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of this process, and the locks of the cluster.
+ *
+ * @param session the id of this process's session, or 0 if it has none
+ * @param leaseRemaining how long the session lasts without a renewal, or zero
+ * @param sessionsLost how many sessions of this process have ended unplanned
+ * @param openSessions the sessions of all processes
+ * @param namesHeld the names that this process holds
+ * @param locksHeld the locks that this process holds
+ * @param locksWaiting the unfinished lock requests of this process
+ * @param clusterLocks the keys that are taken in the cluster
+ * @param problem why this process needs a session and has none, or null
+ */
+public record SessionStatus(
+        long session,
+        Duration leaseRemaining,
+        long sessionsLost,
+        int openSessions,
+        int namesHeld,
+        int locksHeld,
+        int locksWaiting,
+        int clusterLocks,
+        @Nullable String problem) {}

@@ -1,9 +1,0 @@
-package io.omnipaxos.service.map;
-
-/** The writes that a map knows. */
-public enum MapOperation {
-    PUT,
-    PUT_IF_ABSENT,
-    REPLACE,
-    REMOVE
-}

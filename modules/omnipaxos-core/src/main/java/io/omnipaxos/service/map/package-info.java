@@ -1,7 +1,0 @@
-/**
- * The replicated maps as a service: their commands, state and snapshot section.
- */
-@NullMarked
-package io.omnipaxos.service.map;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+package io.omnipaxos.internal.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnipaxos.internal.database.LogTables.SessionRow;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class SessionWatchTest {
+
+    private static final long SESSION = 7;
+
+    private final SessionWatch watch = new SessionWatch(10, 50);
+
+    private void pollWithoutRow(boolean confirmed) {
+        watch.observe(Map.of(), 0, 0);
+        watch.findEnded(Set.of(SESSION), confirmed);
+    }
+
+    private void pollWithCounter(long counter) {
+        watch.observe(Map.of(SESSION, new SessionRow(SESSION, counter, 100)), 0, 0);
+        watch.findEnded(Set.of(SESSION), true);
+    }
+
+    @Test
+    void sessionEndsOnlyAfterALaterWriteConfirmsItsDeletion() {
+        pollWithoutRow(true);
+        pollWithoutRow(false);
+        assertThat(watch.hasEnded(SESSION)).isFalse();
+        assertThat(watch.hasUnconfirmedDeletions()).isTrue();
+
+        pollWithoutRow(true);
+
+        assertThat(watch.hasEnded(SESSION)).isTrue();
+        assertThat(watch.hasUnconfirmedDeletions()).isFalse();
+    }
+
+    @Test
+    void deletionThatTheNextPrimaryLacksEndsNoSession() {
+        pollWithoutRow(false);
+
+        pollWithCounter(2);
+
+        assertThat(watch.hasEnded(SESSION)).isFalse();
+    }
+
+    @Test
+    void onlyARisingCounterShowsThatASessionIsActive() {
+        pollWithoutRow(false);
+        pollWithCounter(4);
+        assertThat(watch.of(SESSION).active()).isFalse();
+        pollWithCounter(2);
+        assertThat(watch.of(SESSION).active()).isFalse();
+
+        pollWithCounter(4);
+
+        assertThat(watch.of(SESSION).active()).isTrue();
+    }
+}

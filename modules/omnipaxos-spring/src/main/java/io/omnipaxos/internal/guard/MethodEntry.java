@@ -1,0 +1,41 @@
+package io.omnipaxos.internal.guard;
+
+import io.omnipaxos.internal.async.Coroutines;
+import io.omnipaxos.internal.async.Execution;
+import io.omnipaxos.internal.checks.Guard;
+import io.omnipaxos.internal.outcome.RunProgress;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+
+/** Tells a run whether its method was entered and how it ended, which the advice between the guard and the method can hide. */
+final class MethodEntry {
+
+    private MethodEntry() {}
+
+    /** The invocation carries the run, because advice may continue it on another thread. */
+    static void reportTo(RunProgress progress, Guard guard, MethodInvocation invocation) {
+        if (invocation instanceof ProxyMethodInvocation ofProxy) {
+            ofProxy.setUserAttribute(attribute(guard), progress);
+        }
+    }
+
+    /** Calls the method. A job can also be run-once work. */
+    static @Nullable Object proceed(MethodInvocation invocation) throws Throwable {
+        Object result =
+                enter(invocation, Guard.LEADER_ONLY, () -> enter(invocation, Guard.RUN_ONCE, invocation::proceed));
+        return Execution.COROUTINES_PRESENT ? Coroutines.follow(invocation.getMethod(), result) : result;
+    }
+
+    private static @Nullable Object enter(MethodInvocation invocation, Guard guard, RunProgress.Body<Throwable> method)
+            throws Throwable {
+        return invocation instanceof ProxyMethodInvocation ofProxy
+                        && ofProxy.getUserAttribute(attribute(guard)) instanceof RunProgress progress
+                ? progress.enter(method)
+                : method.call();
+    }
+
+    private static String attribute(Guard guard) {
+        return guard == Guard.RUN_ONCE ? "io.omnipaxos.progress.run-once" : "io.omnipaxos.progress.job";
+    }
+}

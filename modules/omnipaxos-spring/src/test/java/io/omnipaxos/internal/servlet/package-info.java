@@ -1,0 +1,4 @@
+@NullMarked
+package io.omnipaxos.internal.servlet;
+
+import org.jspecify.annotations.NullMarked;

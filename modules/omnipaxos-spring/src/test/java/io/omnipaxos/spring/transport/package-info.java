@@ -1,4 +1,0 @@
-@NullMarked
-package io.omnipaxos.spring.transport;
-
-import org.jspecify.annotations.NullMarked;

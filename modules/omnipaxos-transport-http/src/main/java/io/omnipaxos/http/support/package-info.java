@@ -1,7 +1,0 @@
-/**
- * Helpers for threads and TLS sessions.
- */
-@NullMarked
-package io.omnipaxos.http.support;
-
-import org.jspecify.annotations.NullMarked;

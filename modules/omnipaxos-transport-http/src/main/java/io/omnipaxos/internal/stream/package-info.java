@@ -1,5 +1,0 @@
-/** Connects the client, the server and the web server's handler of reversed streams. Not API. */
-@NullMarked
-package io.omnipaxos.internal.stream;
-
-import org.jspecify.annotations.NullMarked;

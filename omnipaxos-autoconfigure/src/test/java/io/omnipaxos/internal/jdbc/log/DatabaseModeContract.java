@@ -1,0 +1,481 @@
+package io.omnipaxos.internal.jdbc.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.omnipaxos.internal.database.LogTables;
+import io.omnipaxos.internal.database.LogTables.ClusterRow;
+import io.omnipaxos.internal.database.LogTables.LogRow;
+import io.omnipaxos.internal.database.LogTables.SessionRow;
+import io.omnipaxos.internal.database.LogTables.SnapshotKey;
+import io.omnipaxos.internal.node.AdvertisedUrls;
+import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.slots.Slot;
+import io.omnipaxos.internal.slots.SlotChange;
+import io.omnipaxos.internal.slots.SlotTable;
+import io.omnipaxos.leadership.Leaderships;
+import io.omnipaxos.lock.FencedLock;
+import io.omnipaxos.lock.FencedLocks;
+import io.omnipaxos.node.NodeEvent;
+import io.omnipaxos.node.NodeStatus;
+import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.spring.StartupFault;
+import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
+import io.omnipaxos.spring.jdbc.SchemaInitialization;
+import io.omnipaxos.spring.state.ReplicatedMap;
+import io.omnipaxos.spring.state.ReplicatedMaps;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** What database mode does on every database. Each test has its own tables. */
+@Timeout(120)
+abstract class DatabaseModeContract {
+
+    final String prefix = "t" + UUID.randomUUID().toString().substring(0, 8) + "_";
+    private final List<Instance> started = new CopyOnWriteArrayList<>();
+
+    abstract String url();
+
+    /** An application with its own pool. */
+    record Instance(ConfigurableApplicationContext context) {
+
+        RestartableNode node() {
+            return context.getBean(RestartableNode.class);
+        }
+
+        NodeStatus status() {
+            return node().status().orElseThrow();
+        }
+
+        ReplicatedMap<String> map() {
+            return context.getBean(ReplicatedMaps.class).get("map");
+        }
+
+        long lockOnce() {
+            try (FencedLock lock = context.getBean(FencedLocks.class)
+                    .acquire("key", Duration.ofSeconds(30))
+                    .join()
+                    .orElseThrow()) {
+                return lock.fencingToken();
+            }
+        }
+
+        long awaitToken() {
+            return await().until(() -> status().fencingToken(), Objects::nonNull);
+        }
+    }
+
+    Instance start(String... properties) {
+        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        TestPropertyValues.of(
+                        "omnipaxos.mode=database",
+                        "omnipaxos.database.initialize-schema=always",
+                        "omnipaxos.database.table-prefix=" + prefix,
+                        "url=" + url())
+                .and(properties)
+                .applyTo(context);
+        context.registerBean(HikariDataSource.class, () -> {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(context.getEnvironment().getProperty("url"));
+            pool.setMaximumPoolSize(context.getEnvironment().getProperty("pool", Integer.class, 2));
+            pool.setAutoCommit(false);
+            return pool;
+        });
+        context.register(OmniPaxosAutoConfiguration.class);
+        context.refresh();
+        Instance instance = new Instance(context);
+        started.add(instance);
+        return instance;
+    }
+
+    JdbcTemplate jdbc() {
+        return new JdbcTemplate(new DriverManagerDataSource(url()));
+    }
+
+    private long count(String table) {
+        return jdbc().queryForObject("SELECT COUNT(*) FROM " + prefix + table, Long.class);
+    }
+
+    @AfterEach
+    void stopAll() {
+        started.forEach(instance -> instance.context().close());
+    }
+
+    @Test
+    void statementsHaveTheConditionsThatTheSimulationAssumes() {
+        LogDatabase database =
+                new LogDatabase(new DriverManagerDataSource(url()), prefix, SchemaInitialization.ALWAYS, null);
+        try (LogTables tables = database.open("a", "app", true, Duration.ofSeconds(30))) {
+            tables.insertCluster(new ClusterRow(7, SnapshotKey.NONE));
+            tables.insertCluster(new ClusterRow(8, SnapshotKey.NONE));
+            tables.insertSession(new SessionRow(1, 2, Long.MAX_VALUE));
+            tables.renewSession(1, 6);
+            tables.renewSession(1, 4);
+            tables.deleteSession(1, 4);
+            assertThat(tables.poll(0, 0).sessions().values()).containsExactly(new SessionRow(1, 6, Long.MAX_VALUE));
+            tables.deleteSession(1, 6);
+            tables.renewSession(1, 8);
+            for (long position = 1; position <= 4; position++) {
+                tables.insertRow(new LogRow(position, -position, new byte[] {0, -1}));
+                tables.insertRow(new LogRow(position, 0, new byte[1]));
+                tables.insertPart(new SnapshotKey(position, 9), 0, new byte[] {-1});
+            }
+            tables.publishSnapshot(new SnapshotKey(2, 9), 1, -2);
+            tables.publishSnapshot(new SnapshotKey(3, 9), 1, -3);
+            tables.publishSnapshot(new SnapshotKey(1, 9), 1, -1);
+            tables.publishSnapshot(new SnapshotKey(4, 9), 2, -4);
+            tables.publishSnapshot(new SnapshotKey(4, 9), 1, 0);
+            tables.deleteCompactedRows(100);
+            tables.deleteCompactedSnapshots();
+            tables.deleteRow(3, 0);
+            tables.deleteRow(4, -4);
+
+            assertThat(tables.readCluster()).isEqualTo(new ClusterRow(7, new SnapshotKey(3, 9)));
+            assertThat(tables.poll(2, 3)).isEqualTo(new LogTables.Poll(7, 2, -2L, Map.of(), Map.of()));
+            assertThat(tables.poll(0, 100).rows()).containsOnlyKeys(2L, 3L);
+            assertThat(tables.readPart(new SnapshotKey(1, 9), 0)).isNull();
+            assertThat(tables.readPart(new SnapshotKey(2, 9), 0)).containsExactly(-1);
+        }
+    }
+
+    @Test
+    void slotStatementsHaveTheConditionsThatTheSimulationAssumes() {
+        LogDatabase database =
+                new LogDatabase(new DriverManagerDataSource(url()), prefix, SchemaInitialization.ALWAYS, null);
+        try (LogTables tables = database.open("a", "app", true, Duration.ofSeconds(30));
+                LogTables otherCluster = database.open("b", "app", true, Duration.ofSeconds(30))) {
+            SlotTable<LogTables.Poll> slots = tables.slots();
+            Slot first = new Slot(1, -1, 50, 7, 8, false, "\ud800");
+            Slot last = new Slot(Slot.COUNT - 1, Long.MIN_VALUE, 60, 7, 8, false, "ü".repeat(Slot.MAX_KEY_LENGTH));
+            tables.insertCluster(new ClusterRow(7, SnapshotKey.NONE));
+            otherCluster.slots().createSlots();
+            slots.createSlots();
+
+            slots.changeSlots(List.of(new SlotChange(0, first), new SlotChange(0, last)));
+            slots.createSlots();
+            slots.changeSlots(List.of(new SlotChange(0, new Slot(1, -2, 90, 7, 8, false, "taken"))));
+            slots.changeSlots(List.of(SlotChange.free(1, -2), SlotChange.revoke(last)));
+            Slot revoked = new Slot(last.number(), last.claim(), 60, 7, 8, true, last.key());
+            assertThat(slots.pollWithSlots(0, 0, Set.of(2), SlotTable.Extent.SESSIONS_AND_TAKEN_SLOTS)
+                            .slots()
+                            .values())
+                    .containsExactlyInAnyOrder(first, Slot.free(2, 0), revoked);
+            slots.changeSlots(List.of(SlotChange.free(1, -1)));
+            slots.changeSlots(List.of(new SlotChange(0, new Slot(1, -3, 10, 7, 8, false, "next"))));
+
+            assertThat(slots.pollWithSlots(0, 0, Set.of(1), SlotTable.Extent.NO_SESSIONS)
+                            .slots()
+                            .values())
+                    .containsExactly(new Slot(1, -3, 51, 7, 8, false, "next"));
+            assertThat(count("lock WHERE cluster_id = 'b' AND token = 0")).isEqualTo(Slot.COUNT);
+        }
+    }
+
+    @Test
+    void lostSlotsAreReportedAndTokensKeepRising() throws InterruptedException {
+        Instance only = start("omnipaxos.lease.duration=2s");
+        FencedLocks locks = only.context().getBean(FencedLocks.class);
+        FencedLock lost = locks.tryLock("key", Duration.ofSeconds(30)).orElseThrow();
+        lost.close();
+
+        jdbc().update("DELETE FROM " + prefix + "lock");
+
+        try (FencedLock next = locks.tryLock("key", Duration.ofSeconds(30)).orElseThrow()) {
+            assertThat(next.fencingToken()).isGreaterThan(lost.fencingToken());
+        }
+        assertThat(only.status().events()).anyMatch(event -> event.kind() == NodeEvent.Kind.DIFFERENCE);
+    }
+
+    @Test
+    @Tag("feature")
+    void aReplicaTakesTheNameThatItPrefersAndLocksExcludeEachOther() throws InterruptedException {
+        ConfigurableApplicationContext first =
+                start("omnipaxos.names.rebalance-interval=100ms").context();
+        await().until(first.getBean(Leaderships.class).get("invoices")::isLeader);
+        FencedLock lock = first.getBean(FencedLocks.class).tryLock("order").orElseThrow();
+
+        ConfigurableApplicationContext second =
+                start("omnipaxos.names.preferred=invoices").context();
+
+        await().until(second.getBean(Leaderships.class).get("invoices")::isLeader);
+        assertThat(second.getBean(FencedLocks.class).tryLock("order")).isEmpty();
+        lock.close();
+        try (FencedLock next = second.getBean(FencedLocks.class)
+                .tryLock("order", Duration.ofSeconds(30))
+                .orElseThrow()) {
+            assertThat(next.fencingToken()).isGreaterThan(lock.fencingToken());
+        }
+    }
+
+    @Test
+    void simultaneousFirstStartsFormOneClusterInWhichEachWriteIsAppliedOnce() {
+        List<CompletableFuture<List<Long>>> writers = IntStream.range(0, 3)
+                .mapToObj(number -> CompletableFuture.supplyAsync(
+                        () -> {
+                            Instance instance = start();
+                            await().until(() -> instance.status().peers().size() == 2);
+                            return IntStream.range(0, 50)
+                                    .mapToObj(key -> instance.map()
+                                            .put(number + "-" + key, "v")
+                                            .index())
+                                    .toList();
+                        },
+                        task -> new Thread(task).start()))
+                .toList();
+
+        assertThat(writers.stream().flatMap(writer -> writer.join().stream()))
+                .hasSize(150)
+                .doesNotHaveDuplicates();
+        assertThat(started)
+                .allSatisfy(instance -> assertThat(instance.map().keys().size()).isEqualTo(150));
+        await().until(() -> started.stream()
+                        .filter(instance -> instance.status().isLeader())
+                        .count()
+                == 1);
+    }
+
+    @Test
+    void stateAndTokensSurviveTheReplacementOfEveryReplica() {
+        Instance first = start("omnipaxos.advertised-url=http://127.0.0.1:1/first");
+        long firstToken = first.awaitToken();
+        first.map().put("key", "grün");
+        Instance second = start();
+        await().until(() -> second.status().leader() != null);
+        assertThat(second.context()
+                        .getBean(AdvertisedUrls.class)
+                        .of(first.status().pid()))
+                .hasPath("/first");
+
+        first.context().close();
+        long secondToken = second.awaitToken();
+        second.context().close();
+        Instance third = start();
+
+        assertThat(secondToken).isStrictlyBetween(firstToken, third.awaitToken());
+        assertThat(third.map().get("key")).contains("grün");
+        assertThat(count("session")).isOne();
+    }
+
+    @Test
+    void compactionBoundsTheTables() {
+        Instance first = start();
+        first.awaitToken();
+        String large = "x".repeat(100_000);
+        for (int write = 0; write < 12; write++) {
+            first.map().put("key" + write % 4, write + large);
+            first.node().snapshot().join();
+        }
+
+        assertThat(count("log")).isEqualTo(2);
+        assertThat(count("snapshot")).isEqualTo(6);
+        assertThat(start().map().get("key3")).contains(11 + large);
+    }
+
+    @Test
+    void exhaustedPoolAndRolledBackTransactionAffectNeitherLeaseNorWrites() {
+        Instance only = start();
+        long token = only.awaitToken();
+
+        new TransactionTemplate(new DataSourceTransactionManager(only.context().getBean(DataSource.class)))
+                .executeWithoutResult(transaction -> {
+                    only.map().put("key", "kept");
+                    await().until(() ->
+                            jdbc().queryForObject("SELECT renewal_counter FROM " + prefix + "session", Long.class)
+                                    >= 8);
+                    transaction.setRollbackOnly();
+                });
+
+        assertThat(only.status().fencingToken()).isEqualTo(token);
+        assertThat(start().map().get("key")).contains("kept");
+    }
+
+    @Test
+    void backupsMoveTheStateBetweenModesWithRisingTokens(@TempDir Path directory) throws IOException {
+        Instance embedded = start("omnipaxos.mode=embedded", "omnipaxos.storage.type=memory");
+        long first = embedded.awaitToken();
+        embedded.map().put("embedded", "1");
+        long firstOfLock = embedded.lockOnce();
+
+        Instance database = start(restoreFrom(embedded, directory.resolve("1")));
+        long second = database.awaitToken();
+        database.map().put("database", "2");
+        long secondOfLock = database.lockOnce();
+        await().until(() -> database.node().status().orElseThrow().features().level() == 4);
+        long thirdOfLock = database.lockOnce();
+        assertThat(start().map().keys().size()).isEqualTo(2);
+        Instance back = start(
+                "omnipaxos.mode=embedded",
+                "omnipaxos.storage.type=memory",
+                restoreFrom(database, directory.resolve("2")));
+
+        assertThat(second).isStrictlyBetween(first, back.awaitToken());
+        assertThat(List.of(firstOfLock, secondOfLock, thirdOfLock, back.lockOnce()))
+                .isSorted()
+                .doesNotHaveDuplicates();
+        assertThat(back.map().get("embedded")).contains("1");
+        assertThat(back.map().get("database")).contains("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"database", "embedded"})
+    void aBackupIsRefusedBesideDataThatDoesNotStemFromIt(String mode, @TempDir Path directory) throws IOException {
+        String[] backups = new String[2];
+        for (int index = 0; index < backups.length; index++) {
+            Instance source = start("omnipaxos.mode=embedded", "omnipaxos.storage.type=memory");
+            source.awaitToken();
+            source.map().put("source", "backup " + index);
+            backups[index] = restoreFrom(source, directory.resolve("backup-" + index));
+        }
+        Function<String, Instance> startWith = backup ->
+                start("omnipaxos.mode=" + mode, "omnipaxos.storage.directory=" + directory.resolve("log"), backup);
+        Instance restored = startWith.apply(backups[0]);
+        restored.awaitToken();
+        restored.context().close();
+
+        assertThatThrownBy(() -> startWith.apply(backups[1]))
+                .rootCause()
+                .hasMessageContaining("not known to stem from this backup");
+        assertThat(startWith.apply(backups[0]).map().get("source")).contains("backup 0");
+    }
+
+    private static String restoreFrom(Instance source, Path file) throws IOException {
+        try (InputStream backup = source.node().backup().join().open()) {
+            Files.copy(backup, file);
+        }
+        return "omnipaxos.recovery.restore-from=" + file;
+    }
+
+    @Test
+    void lostRowsAreReportedAndTokensKeepRising() {
+        Instance only = start("omnipaxos.lease.duration=2s");
+        only.awaitToken();
+        only.map().put("key", "kept");
+        Long end = jdbc().queryForObject("SELECT MAX(log_position) FROM " + prefix + "log", Long.class);
+        long lost = only.map().put("key", "lost").index();
+
+        deleteLogAfter(end, only);
+
+        await().until(() -> only.status().fencingToken(), token -> token != null && token > lost);
+        assertThat(only.map().get("key")).contains("kept");
+        assertThat(only.status().events()).anyMatch(event -> event.kind() == NodeEvent.Kind.DIFFERENCE);
+    }
+
+    /**
+     * Removes the end of the log, as a failover does. One statement is not enough: it misses a row that the replica appends meanwhile,
+     * and then leaves a gap before an intact end.
+     */
+    private void deleteLogAfter(Long position, Instance writer) {
+        await().until(() ->
+                writer.status().events().stream().anyMatch(event -> event.kind() == NodeEvent.Kind.DIFFERENCE)
+                        || jdbc().update("DELETE FROM " + prefix + "log WHERE log_position > ?", position) == 0);
+    }
+
+    @Test
+    void missingKeyFailsTheStartupWithTheStatementThatAddsIt() {
+        start().context().close();
+        dropKey("log");
+
+        StartupFault fault = faultOf();
+        jdbc().execute(fault.action().substring(fault.action().indexOf("ALTER")));
+
+        assertThat(fault.description()).contains("primary key", prefix + "log");
+        assertThat(start().awaitToken()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster", "log", "session"})
+    void duplicateRowsStopTheReplica(String table) {
+        Instance only = start();
+        only.awaitToken();
+
+        dropKey(table);
+        jdbc().update("INSERT INTO " + prefix + table + " SELECT * FROM " + prefix + table);
+
+        await().untilAsserted(() ->
+                assertThat(only.status().failure()).contains(prefix + table, "duplicate rows", "restore a backup"));
+        assertThat(only.status().isLeader()).isFalse();
+    }
+
+    void dropKey(String table) {
+        jdbc().execute("ALTER TABLE " + prefix + table + " DROP PRIMARY KEY");
+    }
+
+    @Test
+    void failureNamesThePrefixOfTablesInAnotherSchema() {
+        jdbc().execute("CREATE SCHEMA " + prefix);
+        start("omnipaxos.database.table-prefix=" + prefix + "." + prefix).map().put("key", "value");
+
+        Matcher setting = Pattern.compile("omnipaxos.database.table-prefix=\\S+")
+                .matcher(faultOf("omnipaxos.database.initialize-schema=never").action());
+
+        assertThat(setting.find()).isTrue();
+        assertThat(start("omnipaxos.database.initialize-schema=never", setting.group())
+                        .map()
+                        .get("key"))
+                .contains("value");
+    }
+
+    @Test
+    void aClusterIdThatIsAddedInARollingUpdateIsRefused() {
+        Instance running = start("spring.application.name=shop", "omnipaxos.cluster-id=omnipaxos");
+        running.awaitToken();
+
+        assertThat(faultOf("spring.application.name=shop", "omnipaxos.cluster-id=shop-prod")
+                        .description())
+                .contains("would have a second leader");
+        assertThat(start("spring.application.name=shop-staging", "omnipaxos.cluster-id=staging")
+                        .awaitToken())
+                .isPositive();
+    }
+
+    @Test
+    void noClusterIsCreatedWhileThePeersOfEmbeddedModeAreConfigured() {
+        assertThatThrownBy(() -> start("omnipaxos.cluster-size=3"))
+                .rootCause()
+                .hasMessageContaining("may not create one");
+
+        start().awaitToken();
+
+        assertThat(start("omnipaxos.cluster-size=3").context().isRunning()).isTrue();
+    }
+
+    StartupFault faultOf(String... properties) {
+        Throwable failure = org.assertj.core.api.Assertions.catchThrowable(() -> start(properties));
+        while (failure != null && !(failure instanceof OmniPaxosStartupException)) {
+            failure = failure.getCause();
+        }
+        assertThat(failure).isNotNull();
+        return ((OmniPaxosStartupException) failure).faults().get(0);
+    }
+}
