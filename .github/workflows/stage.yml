@@ -33,10 +33,15 @@ jobs:
       - run: .ci/run "$STAGE"
         env:
           STAGE: ${{ inputs.stage }}
+      # The name of an artifact cannot contain a colon.
+      - if: failure()
+        run: echo "REPORTS=reports-${STAGE/:/-}" >>"$GITHUB_ENV"
+        env:
+          STAGE: ${{ inputs.stage }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ inputs.stage }}
+          name: ${{ env.REPORTS }}
           path: |
             target/ci-*.log
             **/target/*-reports/
