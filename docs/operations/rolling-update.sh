@@ -1,7 +1,7 @@
 #!/bin/sh
 # Replaces the application on one node after the other, and stops at the first one that does not come back.
 #
-#   rolling-update.sh app-0.2.0.jar app-3.internal app-2.internal app-1.internal
+#   rolling-update.sh app-1.4.jar app-3.internal app-2.internal app-1.internal
 #
 # Needs ssh to each node, as a user who may use sudo there, with curl; and jq here.
 set -eu
@@ -22,7 +22,7 @@ in_sync() {
   esac
 }
 
-# Releases before 0.3.0 have no indicator.
+# For an application that does not expose the indicator.
 follows_leader() {
   echo "$1 does not expose omnipaxosSync: cannot check that it has caught up, so allow for that in SECONDS_BETWEEN" >&2
   response=$(ssh "$1" "curl -fsS -m 5 $endpoint" </dev/null 2>/dev/null) && [ -n "$response" ] || return 1

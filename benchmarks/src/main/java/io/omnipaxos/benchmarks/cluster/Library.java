@@ -15,7 +15,7 @@ enum Library {
             return new OmniPaxosMember(settings);
         }
     },
-    /** An earlier release of OmniPaxos, whose jars are in the directory {@code -Drelease}. */
+    /** The last release of OmniPaxos, whose jars are in the directory {@code -Drelease}. */
     RELEASE {
         @Override
         Member start(MemberSettings settings) {

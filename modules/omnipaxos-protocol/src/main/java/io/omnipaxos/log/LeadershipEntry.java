@@ -7,8 +7,7 @@ import io.omnipaxos.cluster.Ballot;
  * of this leadership.
  *
  * <p>The first entry of a log also proposes the id of the cluster, so that Sequence Paxos decides it. The id takes the
- * place of the ballot number in configuration 0, which no leader uses. Releases before 0.3.0 store and replicate such an
- * entry unchanged.
+ * place of the ballot number in configuration 0, which no leader uses.
  *
  * @param ballot the ballot that the leader holds, except in the first entry
  */

@@ -50,7 +50,7 @@ public final class LongWorkSimulation {
     }
 
     private SimulatedApplication application(SimulatedProcess process) {
-        // The others stand for an earlier release, or have a configured lease.
+        // The others have a configured lease.
         if (random.nextInt(8) > 0) {
             ((SimulatedHost) process).setOptions(options);
         }

@@ -19,7 +19,7 @@ export async function load(params) {
   const detail = await read('job', { job: params.job, key: params.key });
   const { summary: job } = detail;
   if (job.keys) {
-    // The keys are shown also if the responding node has an earlier release, or is still reading the errors of many keys.
+    // The keys are shown also if the responding node is still reading the errors of many keys.
     const [keys, causes] = await Promise.all([read('keys', { job: job.job, ...pageQuery(params) }),
       job.keys.failed + job.keys.missed > 0 && read('causes', { job: job.job }).catch(() => null)]);
     return { ...detail, causes, keys: { ...keys, items: keys.items.map(key => ({ ...key, isJobPaused: job.paused })) } };

@@ -85,10 +85,7 @@ async function csrfHeaders() {
  * could belong to another application if a proxy has renamed the page.
  */
 export async function readActionRoute() {
-  const { direct, endpoint } = await get('action-route', text => text).catch(failure => {
-    // Nodes before release 0.6.0 have only direct actions.
-    return failure.status === 404 ? { direct: true } : Promise.reject(failure);
-  });
+  const { direct, endpoint } = await get('action-route', text => text);
   return { direct, endpoint: !direct && location.pathname.endsWith('/omnipaxos-dashboard/') ? endpoint : null };
 }
 

@@ -128,7 +128,7 @@ public class NodeApplication {
         return new SimpleAsyncTaskScheduler();
     }
 
-    /** Earlier releases stop the node before the holder leaves. It would delay the deployments of the application's work. */
+    /** The holder would delay the deployments of the application's work. */
     @Bean
     @ConditionalOnProperty(name = Job.Selection.PROPERTY, havingValue = "NONE", matchIfMissing = true)
     ShutdownLockHolder shutdownLockHolder(FencedLocks locks, Recorder recorder) {

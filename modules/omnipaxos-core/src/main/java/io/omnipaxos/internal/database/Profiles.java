@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges the replicas' profiles in the entries that open their sessions. A replica repeats its entry once for each new
- * session, whose replica cannot tell how old the uptime in an earlier entry is, and may have started from a snapshot of release
- * 0.3.0, which has no profiles. An idle cluster writes nothing.
+ * session, whose replica cannot tell how old the uptime in an earlier entry is, and may have started from a stored
+ * snapshot without profiles. An idle cluster writes nothing.
  */
 final class Profiles {
 

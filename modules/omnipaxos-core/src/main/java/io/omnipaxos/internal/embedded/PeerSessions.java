@@ -48,14 +48,13 @@ import org.jspecify.annotations.Nullable;
  * the leadership entry directly before its own, and only for older sessions that it has not confirmed itself. Every
  * leader has such an entry before it confirms anything, so by induction the report covers all earlier confirmations.
  * Each part of the duration is measured on one clock, and time in transit is not counted. Without a report, as after
- * a crash of the leader, a lost message or a leader of release 0.3.0, the full duration starts again.
+ * a crash of the leader or a lost message, the full duration starts again.
  *
  * <h2>Why a session may resume</h2>
  *
  * <p>A leader confirms only a session that is open and that it has not begun to close. Every earlier close is applied
  * by then, or never will be. So a confirmation shows that the session's assignments were never anybody else's, whether
- * or not the previous lease had run out, and the argument above covers the new lease. Leaders of earlier releases
- * confirm by the same rule; they only count an outage against the session, and so may close it sooner.
+ * or not the previous lease had run out, and the argument above covers the new lease.
  */
 final class PeerSessions extends NodeSessions {
 

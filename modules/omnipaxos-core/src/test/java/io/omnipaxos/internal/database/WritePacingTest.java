@@ -79,7 +79,6 @@ class WritePacingTest {
         assertThat(loser.statements).isLessThan(70);
     }
 
-    /** Replicas of release 0.3.0 ask for a pause after any five losses, so several busy ones do so all the time. */
     @Test
     void writerThatKeepsGivingWayAsksForAPauseItself() {
         WritePacing pacing = new WritePacing(50 * MILLISECOND, () -> 0);

@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known about a node. Release 0.3.0 announces only its library version.
+ * What is known about a node.
  *
  * @param name the announced name, else the host and port of its advertised URL, else its pid
  * @param startedAt by the clock of the local node; null for a node that is no longer a member

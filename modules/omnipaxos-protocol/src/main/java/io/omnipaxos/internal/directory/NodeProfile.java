@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
  * What a process announces about itself. Its texts are only displayed, so unprintable and excess characters are dropped.
  *
  * <p>Among peers it is part of an announcement. In database mode its first five fields end the entry that opens a session,
- * which a replica repeats when another session opens. Release 0.3.0 skips them in both places.
+ * which a replica repeats when another session opens.
  *
  * @param applicationVersion empty if it is unknown
  * @param incarnation differs between processes that have the same pid
  * @param uptimeMillis when this profile was created. Unlike a start time, it does not depend on synchronized clocks
- * @param lastChoice whether the node should lead only if no other can. Releases up to 0.6.0 skip it
- * @param membership announced only among peers, or null. Releases up to 0.5.0 skip it
+ * @param lastChoice whether the node should lead only if no other can
+ * @param membership announced only among peers, or null
  */
 public record NodeProfile(
         String name,

@@ -26,7 +26,7 @@ class NodeDirectoryTest {
 
         announce(2, new NodeProfile("orders-1", "1.3", 8, 500));
         assertThat(directory.members().get(1))
-                .isEqualTo(new NodeInfo(2, "orders-1", "1.3", "0.4.0", Instant.ofEpochMilli(999_500)));
+                .isEqualTo(new NodeInfo(2, "orders-1", "1.3", "0.10.0", Instant.ofEpochMilli(999_500)));
     }
 
     @Test
@@ -59,7 +59,7 @@ class NodeDirectoryTest {
         directory.setMembers(List.of(2L, 3L, 4L));
         announce(2, new NodeProfile("before-the-rollback", "1.3", 7, 0));
         announce(2, null);
-        directory.announced(3, "0.3.0", "http://10.0.0.3:8080/app", null);
+        directory.announced(3, "0.9.0", "http://10.0.0.3:8080/app", null);
 
         assertThat(directory.members())
                 .extracting(NodeInfo::name)
@@ -91,6 +91,6 @@ class NodeDirectoryTest {
     }
 
     private void announce(long pid, @Nullable NodeProfile profile) {
-        directory.announced(pid, "0.4.0", "", profile);
+        directory.announced(pid, "0.10.0", "", profile);
     }
 }

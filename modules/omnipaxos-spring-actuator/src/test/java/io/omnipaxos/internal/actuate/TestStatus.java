@@ -75,7 +75,7 @@ public final class TestStatus {
         NodeStatus status = spy(leading());
         when(status.features())
                 .thenReturn(new FeatureStatus(
-                        2, new FeatureStatus.Release("0.5.0", 3), Map.of(), "The cluster is at feature level 2 of 3"));
+                        2, new FeatureStatus.Release("0.9.0", 3), Map.of(), "The cluster is at feature level 2 of 3"));
         return status;
     }
 

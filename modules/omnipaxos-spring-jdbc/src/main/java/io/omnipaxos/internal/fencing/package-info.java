@@ -51,7 +51,7 @@
  *
  * <p>A holder that falls silent between its verification and its commit keeps the row locked. PostgreSQL then ends the session after
  * 10 s. On MariaDB and MySQL, the successor ends the sessions with a tag of the mark that it has to replace. Either is a rollback, so
- * the rules of the protocol are not affected. Transactions of release 0.4.0 have neither the timeout nor tags.
+ * the rules of the protocol are not affected.
  *
  * <h2>The end of a grant</h2>
  *

@@ -8,7 +8,7 @@ package io.omnipaxos.internal.maps;
  * proposed it, so nodes with different settings, as during a rolling change, never diverge.
  *
  * <p>A node checks the total against its own maps and pending writes, so concurrent writes on other nodes can exceed it
- * by what those have pending. Nodes of release 0.2.0 or earlier do not check it.
+ * by what those have pending.
  *
  * @param maxKeyBytes the maximum size of a key or map name in UTF-8; positive
  * @param maxValueBytes the maximum size of an encoded value; positive

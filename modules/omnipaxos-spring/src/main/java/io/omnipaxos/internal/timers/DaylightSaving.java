@@ -12,8 +12,8 @@ public enum DaylightSaving {
     KEY,
 
     /**
-     * As {@link #KEY}, but a list or range of all 24 hours also counts as an interval. For keys that must not change, because release
-     * 0.4.0 would read their records differently.
+     * As {@link #KEY}, but a list or range of all 24 hours also counts as an interval. For keys that must not change, because their
+     * stored records would be read differently.
      */
     METHOD;
 
@@ -29,7 +29,7 @@ public enum DaylightSaving {
 
     /**
      * Returns the key of an entry without times, which states that the leader reads a schedule with the rule {@link #METHOD}. A leader
-     * with Spring's rule, such as one of release 0.4.0, drops the entry when it adopts the job. Part of the stored format.
+     * with Spring's rule drops the entry when it adopts the job. Part of the stored format.
      */
     public static String marker(String schedule) {
         return schedule + MARKER_SUFFIX;

@@ -1,5 +1,5 @@
 /**
- * One piece of leader work: its admission, its units and how it is stopped. The released package {@code admission} uses these types, and
+ * One piece of leader work: its admission, its units and how it is stopped. The package {@code admission} uses these types, and
  * the parent package uses both.
  */
 @NullMarked

@@ -101,7 +101,7 @@ final class PeerHttp implements AutoCloseable {
      * @param signed whether it is signed as the answer to this very request
      * @param session another one than that of the request, in which it is to be sent again; otherwise empty
      * @param advertisedUrl where clients reach the node that answers, as it says; otherwise empty
-     * @param toMember whether that node counts this one as a member; nodes of release 0.1.0 never deny it
+     * @param toMember whether that node counts this one as a member
      */
     record Answer(
             int status,

@@ -48,7 +48,7 @@ public final class MessageCodec {
      * Makes a codec.
      *
      * @param maxBytes the largest body that is decoded, in bytes
-     * @param election of this node; a batch names it unless it is that of release 0.1.0, which knows no other
+     * @param election of this node; a batch names it unless it is Ballot Leader Election
      */
     public MessageCodec(int maxBytes, ElectionAlgorithm election) {
         this.maxBytes = maxBytes;
