@@ -49,7 +49,7 @@ class ArchitectureTest {
 
     /** From left to right. A package may use those of the sets before its own, and its own subpackages. */
     private static final List<Set<String>> ORDER = List.of(
-            Set.of("internal.prose", "internal.timing", "internal.storage.checks"),
+            Set.of("internal.prose", "internal.timing"),
             Set.of("backup", "internal.cbor", "cluster", "internal.concurrent", "internal.heap"),
             Set.of("internal.directory"),
             Set.of("log"),
@@ -60,9 +60,8 @@ class ArchitectureTest {
             Set.of("election", "lease"),
             Set.of("internal.election", "internal.lease", "internal.replication", "internal.identity"),
             Set.of("replica"),
-            Set.of("internal.storage.file"),
             Set.of("storage", "transport", "statemachine", "leadership"),
-            Set.of("internal.keys", "internal.service", "internal.slots", "internal.storage"),
+            Set.of("internal.keys", "internal.service", "internal.slots"),
             Set.of("internal.tenure.work"),
             Set.of("internal.apply", "internal.admission", "lock"),
             Set.of("node", "service"),
@@ -237,9 +236,9 @@ class ArchitectureTest {
         return type.getPackageName().equals(ROOT) || type.getPackageName().startsWith(ROOT + ".");
     }
 
-    /** An internal package, or else the package directly below the root; empty for the root itself. */
+    /** An internal package, or else the package directly below the root; empty for the root itself. All storage is one area. */
     private static String area(JavaClass type) {
-        String name = type.getPackageName();
+        String name = type.getPackageName().replace(".internal.storage", ".storage");
         String[] parts = name.equals(ROOT)
                 ? new String[] {""}
                 : name.substring(ROOT.length() + 1).split("\\.", -1);

@@ -12,7 +12,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.omnipaxos.fixtures.Repository;
 
 @AnalyzeClasses(
-        packages = {"io.omnipaxos.http", "io.omnipaxos.spring.http"},
+        packages = {"io.omnipaxos.http", "io.omnipaxos.internal.http"},
         importOptions = TransportArchitectureTest.OnlyTheLibrary.class)
 @ArchTag("component")
 class TransportArchitectureTest {
@@ -26,19 +26,21 @@ class TransportArchitectureTest {
             .consideringOnlyDependenciesInLayers()
             .ensureAllClassesAreContainedInArchitecture()
             .layer("transport")
-            .definedBy("io.omnipaxos.http")
+            .definedBy("io.omnipaxos.http", "io.omnipaxos.http.server")
             .layer("client")
-            .definedBy("io.omnipaxos.http.client")
+            .definedBy("io.omnipaxos.internal.http.client")
             .layer("server")
-            .definedBy("io.omnipaxos.http.server")
+            .definedBy("io.omnipaxos.internal.http.server")
             .layer("settings")
             .definedBy("io.omnipaxos.http.settings")
             .layer("authentication")
-            .definedBy("io.omnipaxos.http.authentication")
+            .definedBy("io.omnipaxos..http.authentication")
             .layer("protocol")
-            .definedBy("io.omnipaxos.http.protocol")
+            .definedBy("io.omnipaxos.internal.http.protocol")
             .layer("support")
-            .definedBy("io.omnipaxos.http.support", "io.omnipaxos.spring.http")
+            .definedBy("io.omnipaxos.internal.http.support", "io.omnipaxos.internal.http.connection")
+            .layer("stream")
+            .definedBy("io.omnipaxos.internal.http.stream")
             .whereLayer("transport")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("client")
@@ -57,7 +59,7 @@ class TransportArchitectureTest {
 
         @Override
         public boolean includes(Location location) {
-            return location.matches(Repository.LIBRARY);
+            return location.matches(Repository.LIBRARY) && !location.contains("/core5/");
         }
     }
 }

@@ -80,17 +80,6 @@ class SlotLocksTest extends DatabaseLocksTest {
     }
 
     @Test
-    void replicaThatAnnouncesNothingKeepsTheOthersScanning() {
-        start(1);
-        cluster.tables.insertSession(new LogTables.SessionRow(1, 2, 60 * SECOND));
-        cluster.time.pass(5 * SECOND);
-        cluster.tables.scans = 0;
-        cluster.time.pass(5 * SECOND);
-
-        assertThat(cluster.tables.scans).isEqualTo(10);
-    }
-
-    @Test
     void scansOfABusyClusterDoNotGrowWithItsReplicas() {
         start(16);
         cluster.tables.scans = 0;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 class ConfigurationChecksTest {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(OmniPaxosNode.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(ConfigurationChecks.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final MemoryStorage storage = new MemoryStorage();
 

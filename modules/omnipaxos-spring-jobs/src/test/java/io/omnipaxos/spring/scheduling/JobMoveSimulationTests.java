@@ -183,7 +183,7 @@ class JobMoveSimulationTests {
         Duration period = Duration.ofSeconds(2);
         cluster.elect(observe(cluster.node().fixedRate(period, Duration.ZERO), () -> {}));
         cluster.pass("10s");
-        assertThat(cluster.appends).isZero();
+        assertThat(cluster.appends).as("the adoption").isOne();
 
         SimulatedNode updated = observe(cluster.node().named().fixedRate(period, Duration.ZERO), () -> {});
         cluster.assignName(updated);

@@ -499,17 +499,15 @@ class JobSimulationTests {
     }
 
     @Test
-    void aShortPeriodCostsNoWrites() {
+    void aShortPeriodCostsNoWritesAfterItsAdoption() {
         start(node -> node.fixedRate(Duration.ofSeconds(9), Duration.ZERO));
 
         cluster.pass("30s");
 
         assertThat(cluster.started).hasSize(4);
-        assertThat(cluster.appends).isZero();
+        assertThat(cluster.appends).isOne();
         assertThat(first.jobs.find(JOB).orElseThrow().lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
     }
-
-    // Feature level
 
     // Operators
 

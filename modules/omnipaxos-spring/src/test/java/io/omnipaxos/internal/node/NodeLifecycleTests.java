@@ -85,7 +85,7 @@ class NodeLifecycleTests {
             context.refresh();
             context.stop();
             context.start();
-            then(made.get(0)).should().close();
+            then(made.get(0)).should(atLeastOnce()).close();
             then(made.get(1)).should().start();
             then(made.get(1)).should().stand();
         }

@@ -119,7 +119,10 @@ class PeerFilterTest {
     }
 
     @Test
-    void membersLeaveHttpOnTheConnectionsThatTheyKeep() throws Exception {
+    void membersSendOnStreamsInsteadOfRequests() throws Exception {
+        awaitStreams(one, two);
+        proxy.requests.set(0);
+
         for (int round = 1; round <= 100; round++) {
             one.send(List.of(Nodes.heartbeat(1, 2, round), Nodes.entries(1, 2, round, round * 500)));
             assertThat(List.of(inboxOfTwo.next(), inboxOfTwo.next()))
@@ -129,7 +132,7 @@ class PeerFilterTest {
         await().until(() -> one.messages().sent() == 200);
         assertThat(inboxOfOne.reconnected).containsExactly(2L);
         assertThat(one.messages().dropped()).isZero();
-        // For each lane the first message, and the upgrade; node 2 may ask as well.
+        // Only the requests that keep the connections ready.
         assertThat(proxy.requests.get()).isLessThan(20);
     }
 
@@ -183,15 +186,17 @@ class PeerFilterTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void aWebServerThatCannotUpgradeIsReportedOnce(CapturedOutput output) throws Exception {
-        PeerFilter filter = new PeerFilter("/omnipaxos", () -> one.endpoint());
+        PeerEndpoint endpoint = spy(one.endpoint());
+        willReturn(new PeerAnswer(101, Map.of(), new byte[0], true, mock(StreamUpgrade.class)))
+                .given(endpoint)
+                .handle(any());
+        PeerFilter filter = new PeerFilter("/omnipaxos", () -> endpoint);
 
         for (int attempt = 0; attempt < 2; attempt++) {
             // Like Jetty 12.0, this request does not implement the upgrade.
             MockHttpServletRequest request = mockRequest("127.0.0.1");
             request.setRequestURI("/omnipaxos/frames");
-            request.setContent(new byte[0]);
-            request.addHeader("Connection", "Upgrade");
-            request.addHeader("Upgrade", "omnipaxos/1");
+
             MockHttpServletResponse response = new MockHttpServletResponse();
             filter.doFilter(request, response, new MockFilterChain());
             assertThat(response.getStatus()).isEqualTo(501);

@@ -15,9 +15,6 @@ import java.nio.charset.StandardCharsets;
  */
 public record Frame(long counter, String signature, byte[] body) {
 
-    /** The name of the protocol in the header Upgrade. */
-    public static final String PROTOCOL = "omnipaxos/1";
-
     /** How many requests a client may send on one connection before the first is answered. */
     public static final int MAX_IN_FLIGHT = 8;
 
