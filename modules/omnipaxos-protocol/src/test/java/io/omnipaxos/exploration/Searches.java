@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/** The searches by name, the short ones first. This module's README describes them. */
+/** The searches by name, the short ones first. This module's README summarizes them. */
 final class Searches {
 
     private static final Kind[] ALL_BUT_CUTS =

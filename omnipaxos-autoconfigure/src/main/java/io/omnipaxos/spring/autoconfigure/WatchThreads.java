@@ -11,6 +11,6 @@ final class WatchThreads {
 
     static ExecutorService of(long pid) {
 
-        return Executors.newCachedThreadPool(Daemons.named(pid, "watch"));
+        return Executors.newCachedThreadPool(Daemons.numbered(pid + "-watch"));
     }
 }

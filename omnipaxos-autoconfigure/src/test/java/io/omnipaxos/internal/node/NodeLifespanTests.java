@@ -91,11 +91,13 @@ class NodeLifespanTests {
                 () -> new User(
                         () -> {
                             use("init");
-                            await().until(() -> lifeCycle()
-                                    .node()
-                                    .leadership()
-                                    .leaseRemaining()
-                                    .isPresent());
+                            // A database is written without a leader.
+                            await().until(() -> mode.equals("database")
+                                    || lifeCycle()
+                                            .node()
+                                            .leadership()
+                                            .leaseRemaining()
+                                            .isPresent());
                             assertThat(node().leadership().isLeader()).isFalse();
                             assertThat(node().leadership().leader()).isEmpty();
                             NodeStatus status = node().status().orElseThrow();

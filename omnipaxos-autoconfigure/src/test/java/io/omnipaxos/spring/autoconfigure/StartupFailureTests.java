@@ -73,7 +73,7 @@ class StartupFailureTests {
                 .withPropertyValues(
                         "omnipaxos.storage.type=memory", "omnipaxos.transport.port=" + port, "server.port=" + port);
         application.run(
-                context -> assertThat(OmniPaxosPropertiesTests.analysis(context).getDescription())
+                context -> assertThat(OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("omnipaxos.transport.port and server.port are both " + port));
         application
                 .withPropertyValues("omnipaxos.transport.address=127.0.0.1", "server.address=127.0.0.2")
@@ -285,7 +285,7 @@ class StartupFailureTests {
 
     private static void shows(ApplicationContextRunner runner, String description, String action) {
         runner.run(context -> {
-            FailureAnalysis analysis = OmniPaxosPropertiesTests.analysis(context);
+            FailureAnalysis analysis = OmniPaxosConfigTests.analysis(context);
 
             assertThat(analysis.getDescription()).containsPattern(description);
             assertThat(analysis.getAction()).contains(action);

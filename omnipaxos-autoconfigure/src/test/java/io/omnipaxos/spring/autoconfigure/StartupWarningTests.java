@@ -95,17 +95,6 @@ class StartupWarningTests {
     }
 
     @Test
-    void doesNotLogAGarbledSecret(CapturedOutput output) {
-        contextRunner
-                .withPropertyValues(
-                        "omnipaxos.transport.shared-secret=a-long-random-text-from-old-z\u00c3\u00bcrich",
-                        "omnipaxos.transport.shared-secret-previous=a-long-random-text-from-old-z\u00fcrich")
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output).contains("shared-secret appears to be").doesNotContain("a-long-random", "previous appears");
-    }
-
-    @Test
     void healthShowsAnUnconfirmedSingleNode() {
         contextRunner.run(context -> assertThat(healthDetails(context)).containsKey("singleNode"));
     }

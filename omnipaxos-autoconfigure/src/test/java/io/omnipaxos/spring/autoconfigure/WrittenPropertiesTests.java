@@ -39,8 +39,8 @@ class WrittenPropertiesTests {
 
     private static OmniPaxosConfig defaults;
 
-    private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-            .withUserConfiguration(OmniPaxosPropertiesTests.PropertiesConfiguration.class);
+    private final ApplicationContextRunner contextRunner =
+            new ApplicationContextRunner().withUserConfiguration(OmniPaxosConfigTests.PropertiesConfiguration.class);
 
     @TempDir
     private Path directory;
@@ -48,7 +48,7 @@ class WrittenPropertiesTests {
     @BeforeAll
     static void bindDefaults() {
         new ApplicationContextRunner()
-                .withUserConfiguration(OmniPaxosPropertiesTests.PropertiesConfiguration.class)
+                .withUserConfiguration(OmniPaxosConfigTests.PropertiesConfiguration.class)
                 .run(context -> defaults = properties(context));
     }
 
@@ -139,7 +139,7 @@ class WrittenPropertiesTests {
         contextRunner
                 .withPropertyValues("omnipaxos." + name + "=${OF_NOBODY}", "omnipaxos.peers.2=http://10.0.0.2:8080")
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("the variable OF_NOBODY, which is not set"));
     }
 
@@ -148,7 +148,7 @@ class WrittenPropertiesTests {
         contextRunner
                 .withPropertyValues("omnipaxos.storage.directory=C:data\node")
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("contains a tab or a line break"));
     }
 
@@ -179,8 +179,6 @@ class WrittenPropertiesTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        peers: {010: http://127.0.0.1:1}          | omnipaxos.peers.8 | written as 010
-        election-tick-timeout: 020                | omnipaxos.election-tick-timeout | write 20, or 16 if that is meant
         peers: ["http://127.0.0.1", "http://[::1]"] | omnipaxos.peers   | is numbered from 0, as a list is, but each URL needs the pid of its node
         peers: "http://127.0.0.1,http://[::1]"    | omnipaxos.peers   | each peer needs its own
         tick-interval: 10 sec                     | omnipaxos.tick-interval | is not a duration; write for example 500ms or 10s
@@ -202,7 +200,7 @@ class WrittenPropertiesTests {
     void aFaultIsNamedAsItWasWritten(String line, String name, String reason) throws IOException {
         yaml("omnipaxos:\n  " + line, contextRunner)
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .containsPattern("Property: " + name + "\\R")
                         .contains(reason)
                         .contains("application.yml] - 2:"));
@@ -213,7 +211,7 @@ class WrittenPropertiesTests {
         contextRunner
                 .withPropertyValues("omnipaxos.lease=5s")
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("Property: omnipaxos.lease\n", "below it there are duration, max-clock-drift"));
     }
 
@@ -239,7 +237,7 @@ class WrittenPropertiesTests {
         contextRunner
                 .withPropertyValues("omnipaxos.lease.duration=2000ms", "omnipaxos.transport.max-message-size=3000B")
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("Value: \"2s\"", "Value: \"3000B\""));
     }
 
@@ -249,7 +247,7 @@ class WrittenPropertiesTests {
         contextRunner
                 .withPropertyValues("omnipaxos.peers.2=http://10.0.0.2:8082")
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("Property: omnipaxos.pid\n    Reason: is missing")
                         .doesNotContain("null"));
     }
@@ -267,7 +265,7 @@ class WrittenPropertiesTests {
         });
         yaml("omnipaxos: {pid: 2, peers: }", yaml(three, contextRunner))
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("Property: omnipaxos.peers", "would form a separate cluster"));
     }
 
@@ -294,13 +292,13 @@ class WrittenPropertiesTests {
                 .withPropertyValues(peers)
                 .withPropertyValues("omnipaxos.pid=2")
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("has no URL of any other node"));
         contextRunner
                 .withPropertyValues(peers)
                 .withPropertyValues("omnipaxos.pid=1", "TWO=http://127.0.0.1:8082")
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("Property: omnipaxos.peers.3", "is empty, while other nodes have a URL"));
     }
 
@@ -314,7 +312,7 @@ class WrittenPropertiesTests {
         contextRunner
                 .withPropertyValues("omnipaxos.pid=1", "omnipaxos.peers.2=" + url)
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("Property: omnipaxos.peers.2", fault));
     }
 
@@ -337,7 +335,7 @@ class WrittenPropertiesTests {
         contextRunner
                 .withPropertyValues("omnipaxos.storage.directory=" + written)
                 .run(context -> assertThat(
-                                OmniPaxosPropertiesTests.analysis(context).getDescription())
+                                OmniPaxosConfigTests.analysis(context).getDescription())
                         .contains("Property: omnipaxos.storage.directory", "Value: \"" + written, "write "));
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the nodes' properties change the membership, and explains why not. See this module's README.
+ * Decides whether the nodes' properties change the membership, and explains why not. See {@code docs/internals/membership.md}.
  *
  * @param unchangedSince only readmissions have followed the configuration with this id
  * @param reports the recent reports by pid, including this node's

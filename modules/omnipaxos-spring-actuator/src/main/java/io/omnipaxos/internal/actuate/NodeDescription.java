@@ -94,7 +94,7 @@ public record NodeDescription(
     /**
      * The feature level.
      *
-     * @param message what is disabled, or which nodes are refused; null if there is nothing to report
+     * @param message why the lock table is not in use yet, or null
      */
     @Description
     public record FeatureLevelDescription(

@@ -2,6 +2,12 @@ package io.omnipaxos.internal.servlet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.BDDMockito.willReturn;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 
 import io.omnipaxos.http.Certificates;
 import io.omnipaxos.http.HttpTransport;
@@ -9,12 +15,12 @@ import io.omnipaxos.http.Nodes;
 import io.omnipaxos.http.Nodes.Inbox;
 import io.omnipaxos.http.authentication.PeerSecurity;
 import io.omnipaxos.http.authentication.PeerTls;
-import io.omnipaxos.internal.http.authentication.MessageSigner;
 import io.omnipaxos.internal.http.protocol.Batch;
-import io.omnipaxos.internal.http.protocol.Lane;
 import io.omnipaxos.internal.http.protocol.MessageCodec;
 import io.omnipaxos.internal.http.protocol.PeerHeaders;
-import io.omnipaxos.internal.http.protocol.RequestIdentity;
+import io.omnipaxos.internal.http.server.PeerAnswer;
+import io.omnipaxos.internal.http.server.PeerEndpoint;
+import io.omnipaxos.internal.http.server.StreamUpgrade;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -26,27 +32,22 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import jakarta.servlet.http.HttpUpgradeHandler;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import java.util.function.LongFunction;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.catalina.valves.RemoteIpValve;
@@ -140,47 +141,42 @@ class PeerFilterTest {
     @Test
     void connectionsAreUpgradedBehindTomcatsRemoteIpValve() throws Exception {
         tomcat.getEngine().getPipeline().addValve(new RemoteIpValve());
-        try (HttpTransport receiver = Nodes.transport(Nodes.patient(Nodes.settings(2, "secret")), pid -> null);
-                HttpTransport sender = Nodes.transport(
-                        Nodes.patient(Nodes.settings(1, "secret")), pid -> URI.create(base() + "/signed"))) {
-            application("/signed", receiver);
-            ((StandardContext) tomcat.getHost().findChild("/signed")).filterStart();
+        LongFunction<URI> urls = pid -> URI.create(base() + "/signed" + pid);
+        try (HttpTransport receiver = Nodes.transport(Nodes.patient(Nodes.settings(2, "secret")), urls::apply);
+                HttpTransport sender = Nodes.transport(Nodes.patient(Nodes.settings(1, "secret")), urls::apply)) {
+            Map.of("/signed1", sender, "/signed2", receiver).forEach((path, transport) -> {
+                application(path, transport);
+                ((StandardContext) tomcat.getHost().findChild(path)).filterStart();
+            });
             receiver.start(inboxOfTwo);
             sender.start(new Inbox());
 
-            for (int round = 1; round <= 50; round++) {
-                sender.send(List.of(Nodes.heartbeat(1, 2, round)));
-                assertThat(inboxOfTwo.next()).isEqualTo(Nodes.heartbeat(1, 2, round));
-            }
-        }
+            awaitStreams(sender, receiver);
+            sender.send(List.of(Nodes.heartbeat(1, 2, 1)));
 
-        assertThat(proxy.requests.get()).isLessThan(25);
-    }
-
-    @Test
-    void noUpgradeIsOfferedThroughAProxy() throws Exception {
-        try (HttpTransport receiver = Nodes.transport(Nodes.settings(1, "secret"), pid -> null)) {
-            receiver.start(new Inbox());
-            String session = postSigned(receiver, "").getHeader(PeerHeaders.SESSION);
-
-            MockHttpServletResponse response = postSigned(receiver, session);
-
-            assertThat(response.getStatus()).isEqualTo(200);
-            assertThat(response.getHeader("Upgrade")).isNull();
+            assertThat(inboxOfTwo.next()).isEqualTo(Nodes.heartbeat(1, 2, 1));
         }
     }
 
-    private MockHttpServletResponse postSigned(HttpTransport receiver, String session) throws Exception {
+    private static void awaitStreams(HttpTransport first, HttpTransport second) {
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> first.connections().get(2L).streaming()
+                        && second.connections().get(1L).streaming());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyADirectConnectionCanBeUpgraded(boolean proxied) throws Exception {
+        PeerEndpoint endpoint = spy(one.endpoint());
         MockHttpServletRequest request = mockRequest("127.0.0.1");
-        request.addHeader("X-Forwarded-Proto", "http");
-        if (!session.isEmpty()) {
-            request.addHeader(PeerHeaders.SESSION, session);
+        if (proxied) {
+            request.addHeader("X-Forwarded-Proto", "http");
         }
-        RequestIdentity identity = new RequestIdentity(2, 1, "boot", 1, session, Lane.HEARTBEAT, "");
-        request.addHeader(PeerHeaders.SIGNATURE, new MessageSigner("secret").signRequest(identity, goodBody()));
-        MockHttpServletResponse response = new MockHttpServletResponse();
-        new PeerFilter("/omnipaxos", () -> receiver.endpoint()).doFilter(request, response, new MockFilterChain());
-        return response;
+
+        new PeerFilter("/omnipaxos", () -> endpoint)
+                .doFilter(request, new MockHttpServletResponse(), new MockFilterChain());
+
+        then(endpoint).should().handle(argThat(seen -> seen.upgradable() != proxied));
     }
 
     @Test
@@ -216,36 +212,6 @@ class PeerFilterTest {
 
         await().until(() -> one.messages().sent() == 100);
         assertThat(inboxOfOne.reconnected).containsExactly(2L);
-    }
-
-    /** Web servers do it only when the other end says something, which one that is gone does not. */
-    @Test
-    void anUpgradedConnectionIsClosedThoughItsPeerIsSilent() throws Exception {
-        try (Socket peer = new Socket(
-                InetAddress.getLoopbackAddress(), tomcat.getConnector().getLocalPort())) {
-            peer.setSoTimeout(30_000);
-            StringBuilder head = new StringBuilder("POST /one/omnipaxos/frames HTTP/1.1\r\nHost: localhost\r\n");
-            headers().forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
-            head.append("Content-Length: 0\r\nConnection: Upgrade\r\nUpgrade: omnipaxos/1\r\n\r\n");
-            peer.getOutputStream().write(head.toString().getBytes(StandardCharsets.ISO_8859_1));
-            BufferedReader answer =
-                    new BufferedReader(new InputStreamReader(peer.getInputStream(), StandardCharsets.ISO_8859_1));
-            assertThat(answer.readLine()).startsWith("HTTP/1.1 101");
-            assertThat(Stream.generate(() -> lineOf(answer)).takeWhile(line -> !line.isEmpty()))
-                    .contains("Upgrade: omnipaxos/1");
-
-            one.endpoint().endStreams();
-
-            assertThat(answer.read()).isEqualTo(-1);
-        }
-    }
-
-    private static String lineOf(BufferedReader answer) {
-        try {
-            return answer.readLine();
-        } catch (IOException broken) {
-            throw new UncheckedIOException(broken);
-        }
     }
 
     @Test

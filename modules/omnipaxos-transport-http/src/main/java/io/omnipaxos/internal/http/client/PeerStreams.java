@@ -494,7 +494,7 @@ public final class PeerStreams implements ReversedStreams {
         }
 
         /**
-         * The window is that of requests in frames. As there, no heartbeat follows one whose response is late, unless the peer is
+         * No heartbeat follows one whose response is late, unless the peer is
          * heard: it would extend the promises to a leader that cannot act on them.
          */
         private long sendableBytes(OutgoingStream stream, long now) {

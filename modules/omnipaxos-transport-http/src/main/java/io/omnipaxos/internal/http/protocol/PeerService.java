@@ -11,7 +11,7 @@ public enum PeerService {
     /** Tells who the members are, to a node that is to join them. */
     MEMBERS("/members"),
 
-    /** Takes the same as {@link #MESSAGES}, in {@link Frame frames}, on a connection that is upgraded. */
+    /** Upgrades the connection to a stream of {@link Frame frames}. */
     FRAMES("/frames");
 
     private final String name;

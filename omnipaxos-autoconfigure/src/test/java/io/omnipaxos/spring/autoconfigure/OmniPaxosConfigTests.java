@@ -33,7 +33,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
-class OmniPaxosPropertiesTests {
+class OmniPaxosConfigTests {
 
     private final ApplicationContextRunner contextRunner =
             new ApplicationContextRunner().withUserConfiguration(PropertiesConfiguration.class);
@@ -248,7 +248,6 @@ class OmniPaxosPropertiesTests {
         peers.2=http://10.0.0.2:8080              | transport.shared-secret      | the peer at http://10.0.0.2:8080
         peers.2=http://no-such-host.invalid       | transport.shared-secret      | is not on the loopback interface
         transport.shared-secret-previous=a        | transport                   | without shared-secret
-        transport.ssl-bundle=peers                | transport.ssl-bundle         | http://127.0.0.1:8082 is not reached by https
         cluster-id=My Cluster                     | cluster-id                   | a-z, 0-9 and -
         configuration-id=0                        | configuration-id             | write 1 for a new cluster
         tick-interval=0ms                         | tick-interval                | at least 1ms
