@@ -27,7 +27,11 @@ public record JobRecord(
         List<Long> requestedReruns,
         List<Long> madeUpTimes) {
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public static final int MAX_REQUESTED_RERUNS = 100;
 
     /**
@@ -40,7 +44,11 @@ public record JobRecord(
      */
     public record Totals(long started, long interrupted, long missed, long skipped) {
 
-        /** @hidden */
+        /**
+         * For the library only.
+         *
+         * @hidden
+         */
         public Totals plus(long moreStarted, long moreInterrupted, long moreMissed, long moreSkipped) {
             return new Totals(
                     started + moreStarted, interrupted + moreInterrupted, missed + moreMissed, skipped + moreSkipped);

@@ -46,7 +46,11 @@ public record PassedTimes(long first, long last, long count, Reason reason, Stri
         return first <= time && time <= last;
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public PassedTimes of(String key) {
         return new PassedTimes(first, last, count, reason, key);
     }

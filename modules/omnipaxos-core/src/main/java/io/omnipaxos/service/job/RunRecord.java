@@ -79,7 +79,11 @@ public record RunRecord(
             this(schedule, trigger, scheduledAt, startedAt, node, attempt, null);
         }
 
-        /** @hidden */
+        /**
+         * For the library only.
+         *
+         * @hidden
+         */
         public Claim onHost(@Nullable String name) {
             return new Claim(schedule, trigger, scheduledAt, startedAt, node, attempt, name);
         }
@@ -118,12 +122,20 @@ public record RunRecord(
         return new RunRecord(id, claim, result, duration, thrown, pending, cancelRequested);
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public RunRecord withRerunPending(boolean pending) {
         return new RunRecord(id, claim, outcome, durationMillis, error, pending, cancelRequested);
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public RunRecord withCancelRequested() {
         return new RunRecord(id, claim, outcome, durationMillis, error, rerunPending, true);
     }

@@ -11,7 +11,11 @@ package io.omnipaxos.service.job;
  */
 public record ScheduleRecord(String key, boolean cron, long cursor, long deferredUntil, StartedTimes started) {
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public ScheduleRecord movedTo(long next, StartedTimes nextStarted) {
         return new ScheduleRecord(key, cron, next, deferredUntil, nextStarted);
     }

@@ -9,10 +9,18 @@ package io.omnipaxos.service.job;
  */
 public record Turn(long token, long sequence) {
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public static final Turn NONE = new Turn(0, 0);
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public boolean isAfter(Turn other) {
         return token != other.token ? token > other.token : sequence > other.sequence;
     }

@@ -24,32 +24,56 @@ public record ActionDescription(
         @Nullable ConfigurationDescription configuration,
         @Nullable Long snapshotIndex) {
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public static ActionDescription done(String action, String message) {
         return new ActionDescription(action, "DONE", message, null, null, null);
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public static ActionDescription done(String action, String message, ConfigurationDescription configuration) {
         return new ActionDescription(action, "DONE", message, null, configuration, null);
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public static ActionDescription done(String action, String message, long snapshotIndex) {
         return new ActionDescription(action, "DONE", message, null, null, snapshotIndex);
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public static ActionDescription continues(String action, String message) {
         return new ActionDescription(action, "CONTINUES", message, null, null, null);
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public static ActionDescription failed(String action, String message) {
         return new ActionDescription(action, "FAILED", message, null, null, null);
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public static ActionDescription refused(
             @Nullable String action, String message, @Nullable LeaderDescription leader) {
         return new ActionDescription(action, "REFUSED", message, leader, null, null);

@@ -34,7 +34,11 @@ public final class CoordinationMeters implements SmartLifecycle {
 
     private @Nullable StuckLocks stuckLocks;
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public CoordinationMeters(MeterRegistry registry, Coordinator coordinator) {
         this.registry = registry;
         this.coordinator = coordinator;

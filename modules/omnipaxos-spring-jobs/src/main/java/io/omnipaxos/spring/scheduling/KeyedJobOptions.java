@@ -138,7 +138,11 @@ public final class KeyedJobOptions {
         return copy;
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public KeyedOptions values() {
         return new KeyedOptions(
                 concurrency,

@@ -10,7 +10,11 @@ public final class AppendContext extends Observation.Context {
     private final int bytes;
     private volatile @Nullable Committed committed;
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public AppendContext(int bytes) {
         this.bytes = bytes;
     }
@@ -25,7 +29,11 @@ public final class AppendContext extends Observation.Context {
         return committed;
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public void committed(Committed result) {
         committed = result;
     }

@@ -9,7 +9,11 @@ public final class CallbackContext extends Observation.Context {
     private final String method;
     private volatile boolean returned;
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public CallbackContext(String kind, String method) {
         this.kind = kind;
         this.method = method;
@@ -30,7 +34,11 @@ public final class CallbackContext extends Observation.Context {
         return returned;
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public void returned() {
         returned = true;
     }

@@ -10,7 +10,11 @@ public final class HandoverContext extends Observation.Context {
     private final String reason;
     private volatile @Nullable Boolean inTime;
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public HandoverContext(long successor, String reason) {
         this.successor = successor;
         this.reason = reason;
@@ -31,7 +35,11 @@ public final class HandoverContext extends Observation.Context {
         return inTime;
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public void over(boolean endedInTime) {
         inTime = endedInTime;
     }

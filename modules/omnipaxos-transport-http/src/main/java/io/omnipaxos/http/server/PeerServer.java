@@ -123,7 +123,11 @@ public final class PeerServer implements AutoCloseable {
         return listening.getLocalPort();
     }
 
-    /** @hidden */
+    /**
+     * For the library only.
+     *
+     * @hidden
+     */
     public int openConnections() {
         return connections.size();
     }
