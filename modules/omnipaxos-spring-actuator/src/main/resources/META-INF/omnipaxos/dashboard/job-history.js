@@ -10,7 +10,7 @@ import { count, millis, moment, span } from './text.js';
 /** A start this soon after the scheduled time is not worth a mention. */
 const PUNCTUAL_MILLIS = 2000;
 
-/** Where a run has failed, and its trace.  */
+/** Where a run has failed, and its trace. */
 export function originOf({ frames = [], traceId }) {
   return [frames.length > 0 && h('small.frames', frames.map(frame => `at ${frame}`).join('\n')), traceId && h('small.frames', 'Trace ', h('span.trace', traceId))];
 }

@@ -109,7 +109,7 @@ public final class ShutdownBudget {
                         "Lower the two, or set " + PHASE_TIMEOUT + " to at least " + (needed.toSeconds() + 1) + "s."));
     }
 
-    /** As {@link #warn(NodeSettings, Environment)}, once the beans are known, and only if one of them has leader-only work. */
+    /** Warns if the application has leader-only work, and gives its other jobs more time to finish than that work gets. */
     public static void warn(NodeSettings node, ApplicationContext context) {
         List<String> longer = longerTimeouts(node, context.getEnvironment());
         if (!longer.isEmpty() && context instanceof ConfigurableApplicationContext own) {

@@ -29,7 +29,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
-/** In 2027, Berlin changes its clocks on March 28 and on October 31, at 01:00 UTC.  */
+/** In 2027, Berlin changes its clocks on March 28 and on October 31, at 01:00 UTC. */
 class JobDaylightSavingTests {
 
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");

@@ -97,7 +97,7 @@ public record Services(
         return service != defaultService() || ownerOfCommand(payload) != service;
     }
 
-    /** @throws IllegalArgumentException if there is no such service */
+    /** Throws {@link IllegalArgumentException} if there is no such service. */
     public void require(int service) {
         for (Service candidate : builtIn) {
             if (candidate.id() == service) {

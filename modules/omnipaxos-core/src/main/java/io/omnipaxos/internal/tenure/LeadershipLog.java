@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** The messages of a leadership. Those of a named leadership differ only in their prefix . */
+/** The messages of a leadership. Those of a named leadership differ only in their prefix. */
 final class LeadershipLog {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LeadershipLog.class);

@@ -37,7 +37,7 @@ public abstract class DashboardDataController {
 
     private static final String DATA = "/data/{section}";
 
-    /** Access to the page does not permit changes of the membership . */
+    /** Access to the page does not permit changes of the membership. */
     private static final String ACTIONS =
             "resign|transfer|run-job|rerun-job|rerun-keys|pause-job|resume-job|cancel-job|release-lock|forget-run-once";
 

@@ -96,7 +96,7 @@ class SharedDatabaseTests {
         durable().run(context -> bill(context, () -> {}));
     }
 
-    /** Its other nodes may have a durable log . */
+    /** Its other nodes may have a durable log. */
     @Test
     void aNodeInMemoryWithPeersUsesTheRowsOfItsCluster() {
         inMemory.withPropertyValues(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a stopping node running until its locks are released. It renews its session meanwhile, if the cluster has a quorum. Thread-safe. */
+/** Keeps a stopping node running until its locks are released. It renews its session meanwhile. Thread-safe. */
 final class LockDrain {
 
     private static final Logger LOG = LoggerFactory.getLogger(LockDrain.class);

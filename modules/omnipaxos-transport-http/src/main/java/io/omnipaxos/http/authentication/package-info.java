@@ -13,7 +13,7 @@
  *   <li>The request's boot (2-byte length).
  *   <li>The request's counter (8 bytes).
  *   <li>The request's session and lane (2-byte length each).
- *   <li>The status, which is 0 in a request  (4 bytes).
+ *   <li>The status, which is 0 in a request (4 bytes).
  *   <li>The session that a response assigns (2-byte length).
  *   <li>The advertised URL of the request, and then that of the response (4-byte length each).
  *   <li>The body (4-byte length).

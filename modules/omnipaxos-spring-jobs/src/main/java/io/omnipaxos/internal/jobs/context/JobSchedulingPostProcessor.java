@@ -58,7 +58,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     /** The method that each job name stands for. */
     private final Map<String, Owner> owners = new ConcurrentHashMap<>();
 
-    /** Whether each job has an expression that is switched off.  */
+    /** Whether each job has an expression that is switched off. */
     private final Map<JobOptions, Boolean> unreported = new ConcurrentHashMap<>();
 
     private @Nullable BeanFactory beanFactory;
