@@ -26,6 +26,14 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /**
  * Rolls the library into a ShedLock application, back, and in again. The control never adds the library. Both clusters
  * begin each step at the same instant, so they have the same cron times and the same load. Durations are in milliseconds.
+ *
+ * <p>Two replicas on PostgreSQL run the jobs of {@link LockedJob}. One rolling update stops a node in mid-run. A kill, a database restart
+ * and a pause each strike once in a mixed phase, and once with both replicas adopted. Two adopted replicas also meet an exhausted pool,
+ * methods that fail on one replica, busy schedulers, and locks on the library's tables.
+ *
+ * <p>The checks read only the application's rows, which each cluster saves in the files {@code steps}, {@code executions} and
+ * {@code refusals}. In the report, <i>work done</i> counts the distinct finished cron times, or the finished fixed-delay runs, in the
+ * compared intervals. The other columns count all runs.
  */
 final class AdoptionScenario {
 

@@ -39,7 +39,31 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** Strikes a shop with the default settings of embedded mode while all its long jobs run on the leader. */
+/**
+ * Strikes a shop with the default settings of embedded mode while all its long jobs run on the leader.
+ *
+ * <p>Three nodes have their peers on Tomcat's port. Each receives eight requests per second to an {@code @Exclusive} method that waits up
+ * to 30 s, and a keyed job runs for six tenants every 3 s. A long job writes an item every 250 ms for at least 7 s, and has no
+ * {@code rerunInterrupted}. A short fenced job runs every second under both leaderships, so a successor soon fences out the former holder.
+ * Each node also has bystanders that never end by themselves: a lock, a preferred name with callbacks, and a fenced run under that name.
+ * The leader has a task too. The first node has a higher priority, and the failback delay is 1 s.
+ *
+ * <p>A fault strikes about 2 s into the runs, while the leader also holds the name and ShedLock's locks. {@link Incident} has the lengths
+ * and frequencies of the faults:
+ *
+ * <ul>
+ *   <li>{@code pause} suspends the leader, and {@code follower-pause} a follower.
+ *   <li>{@code follower-stall} blocks the writes to the disks of both followers.
+ *   <li>{@code outage} makes all peer links refuse connections, hang or drop data, and {@code cut-off} those of the leader.
+ *   <li>{@code kill} sends the leader SIGKILL. Its relays still accept connections, so the followers cannot tell that it has ended.
+ *   <li>{@code burst} sends each node 1,000 further requests, each for another lock.
+ *   <li>{@code empty-disk} restarts a follower without its storage.
+ *   <li>{@code failback} returns the first node from a cut-off, after which it must become the leader.
+ * </ul>
+ *
+ * <p>The cluster has recovered when nine in ten requests succeed, each key has committed a later time, the polling jobs have finished their
+ * items, and a replaced node votes again.
+ */
 final class DefaultsScenario {
 
     private static final int ATTEMPTS_TO_AIM = 3;

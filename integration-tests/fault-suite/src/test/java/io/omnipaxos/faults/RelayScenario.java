@@ -23,7 +23,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Strikes an outbox relay within its transactions. The fenced task is checked, and its controls are only reported. */
+/**
+ * Strikes an outbox relay within its transactions. The fenced task is checked, and its controls are only reported.
+ *
+ * <p>The nodes have the default timeouts and one database user. Each variant has its own tables, whose delivered rows have no unique key,
+ * and its work ignores interrupts. Before a fault, only the leader asks for ShedLock's lock, so that all variants meet the fault.
+ *
+ * <ul>
+ *   <li>After SIGKILL, the successor must commit before the process is replaced.
+ *   <li>A short pause lasts 0.2 to 1.1 s, or up to 5.4 s in database mode.
+ *   <li>During a long pause of at least 7 to 9 s, the successor must commit, although the former leader had locked its rows.
+ *   <li>After {@code resign()} or SIGTERM, the former leader must leave the method before the successor enters it.
+ *   <li>An outage of the database, or in embedded mode of all peer links, lasts 5 to 8 s. The relay must stop without its peers.
+ * </ul>
+ *
+ * <p>The fenced relay must never run twice at once in one process. A full batch takes at least 0.5 s. The time from the election counts
+ * from the successor's last sample without a lease, of which it takes one every 2 ms.
+ */
 final class RelayScenario {
 
     private enum Strike {

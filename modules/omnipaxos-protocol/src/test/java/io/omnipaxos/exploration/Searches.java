@@ -11,7 +11,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/** The searches by name, the short ones first. This module's README summarizes them. */
+/**
+ * The searches by name, the short ones first. This module's README summarizes them.
+ *
+ * <p>A client appends and reads every two fifths of an election timeout, and the nodes compact their logs every five entries. Clocks drift
+ * by the configured bound of 10 %.
+ *
+ * <p>{@code 5/4/2} means five nodes, a read quorum of four and a write quorum of two. The last arguments of a search are its windows, one
+ * for each disturbance. A window counts the ticks after the previous disturbance, so 1 means before the next tick. An election timeout has
+ * five ticks, or ten with {@code fine}.
+ */
 final class Searches {
 
     private static final Kind[] ALL_BUT_CUTS =
