@@ -3,7 +3,7 @@
  *
  * <h2>Adding a service</h2>
  *
- * <p>Implement {@link io.omnipaxos.internal.apply.Service} in a new package below {@code io.omnipaxos.service}, with the next
+ * <p>Implement {@link io.omnipaxos.internal.apply.Service} in a new package below {@code internal.service}, with the next
  * id, and declare it as a bean in {@code OmniPaxosAutoConfiguration}. It writes through
  * {@code ServiceLog}, and so runs on nodes and in the test kit. All services share the applying thread.
  *

@@ -57,7 +57,7 @@ public interface SessionLog {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Records an event of the kind {@link NodeEvent.Kind#LOCK_RELEASE}. */
+    /** Records an event of the kind {@code NodeEvent.Kind.LOCK_RELEASE}. */
     default void lockReleasedByForce(String description) {}
 
     /**

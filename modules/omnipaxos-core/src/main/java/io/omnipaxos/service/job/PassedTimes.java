@@ -36,7 +36,7 @@ public record PassedTimes(long first, long last, long count, Reason reason, Stri
         }
     }
 
-    /** Creates times for a {@link JobCommand.Advance}, which supplies the schedule. */
+    /** Creates times for a {@code JobCommand.Advance}, which supplies the schedule. */
     public PassedTimes(long first, long last, long count, Reason reason) {
         this(first, last, count, reason, "");
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that needs an operator's attention. The components from {@code job} on name its target, as far as they apply.
  *
- * @param reason the {@link JobProblem.Reason}, if there is one
+ * @param reason the {@code JobProblem.Reason}, if there is one
  * @param message the cause and its fix, without the target
  * @param count for a keyed job, the number of keys with this kind of problem, of which {@code key} is the worst
  */
