@@ -131,6 +131,8 @@ class AotImageTests {
         variables.remove("JAVA_TOOL_OPTIONS");
         variables.put("SPRING_MAIN_CLOUDPLATFORM", "kubernetes");
         variables.put("OMNIPAXOS_TRANSPORT_PORT", ports.get(1).toString());
+        // These pods have no volume, and the one in database mode has a local H2.
+        variables.put(quorum == 1 ? "OMNIPAXOS_SINGLENODE" : "OMNIPAXOS_STORAGE_TYPE", quorum == 1 ? "true" : "memory");
         for (int ordinal = 0; ordinal < quorum; ordinal++) {
             variables.put("OMNIPAXOS_TRANSPORT_ADDRESS", address(ordinal));
             if (variables.replace("MANAGEMENT_SERVER_PORT", ports.get(2).toString()) != null) {
