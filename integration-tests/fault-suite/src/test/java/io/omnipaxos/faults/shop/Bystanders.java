@@ -34,6 +34,9 @@ public class Bystanders {
     private final Leadership leadership;
     private final String region;
 
+    /** Stops the run, which may not notice a brief suspension by itself. */
+    private volatile boolean revoked;
+
     Bystanders(
             Recorder recorder,
             ShopTables tables,
@@ -75,11 +78,13 @@ public class Bystanders {
 
     @OnLeaderElected(name = REGION)
     public void elected() {
+        revoked = false;
         Activity.NAME.begin(recorder);
     }
 
     @OnLeaderRevoked(name = REGION, stopsWork = true)
     public void revoked() {
+        revoked = true;
         Activity.NAME.end(recorder);
     }
 
@@ -88,7 +93,7 @@ public class Bystanders {
     public void synchronize() throws InterruptedException {
         Activity.RUN.begin(recorder);
         try {
-            while (leadership.isLeader()) {
+            while (leadership.isLeader() && !revoked) {
                 write(region);
             }
         } finally {
