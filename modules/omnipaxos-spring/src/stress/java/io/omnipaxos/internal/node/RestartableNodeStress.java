@@ -34,8 +34,15 @@ public final class RestartableNodeStress {
     /** A node that is not elected, as it does not stand. */
     public abstract static class Restartable {
 
-        final NodeLifeCycle lifeCycle = LifeCycles.of(() -> new OmniPaxosNode(
-                SETTINGS, MemoryStorage::new, new NoTransport(), new MapStateMachine(), LeadershipListener.NONE));
+        /** Created on a thread that is no actor, because the thread that starts a context waits for the log. */
+        final NodeLifeCycle lifeCycle = CompletableFuture.supplyAsync(() -> LifeCycles.of(() -> new OmniPaxosNode(
+                        SETTINGS,
+                        MemoryStorage::new,
+                        new NoTransport(),
+                        new MapStateMachine(),
+                        LeadershipListener.NONE)))
+                .join();
+
         final RestartableNode node = LifeCycles.facadeOf(lifeCycle);
         private CompletableFuture<?> appended;
 
