@@ -36,7 +36,7 @@ class TlsAdviceTests extends AdviceScenarios {
         cause(
                 3,
                 BUNDLE,
-                "write https:// in the URLs of peers",
+                "Write https:// in the URLs of peers",
                 "replace the bundle with omnipaxos.transport.shared-secret on all nodes");
         start(fix, 3, 2, 1);
 

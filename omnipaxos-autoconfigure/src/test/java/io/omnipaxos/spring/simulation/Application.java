@@ -6,6 +6,7 @@ import io.omnipaxos.internal.callback.LeadershipCallbacks;
 import io.omnipaxos.internal.guard.LeaderOnlyCalls;
 import io.omnipaxos.internal.guard.LeaderOnlyCalls.Outcome;
 import io.omnipaxos.internal.node.NodeCandidacy;
+import io.omnipaxos.internal.node.NodeLifeCycle;
 import io.omnipaxos.internal.node.NodeStart;
 import io.omnipaxos.internal.runtime.ClusterLeadership;
 import io.omnipaxos.leadership.LeaderChange;
@@ -155,6 +156,9 @@ final class Application implements SimulatedApplication {
     @Override
     public void close(OmniPaxosNode closed) {
         context.getBean(NodeStart.class).stop();
+        // No virtual time passes during the close, so the callbacks that are due must run before their beans are
+        // destroyed.
+        context.getBean(NodeLifeCycle.class).halt();
         context.close();
         endedAt = now();
     }

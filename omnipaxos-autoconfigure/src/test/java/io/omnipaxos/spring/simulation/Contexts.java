@@ -39,7 +39,10 @@ final class Contexts {
                         () -> Activities.UNOBSERVED,
                         context.getBean(TenureScope.class)));
         context.registerBean(NodeSource.class, () -> NodeSource.of(application::node, List.of()));
-        context.registerBean(NodeLifeCycle.class, () -> LifeCycles.in(context.getBeanFactory()));
+        context.registerBean(
+                NodeLifeCycle.class,
+                () -> LifeCycles.in(
+                        context.getBeanFactory(), context.getBean(LeadershipCallbacks.class)::setSuspended));
         context.registerBean(RestartableNode.class, () -> LifeCycles.facadeOf(context.getBean(NodeLifeCycle.class)));
         context.registerBean(NodeEnd.class);
         context.registerBean(

@@ -6,6 +6,7 @@ import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.observation.Activities;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -27,8 +28,12 @@ public final class LifeCycles {
 
     /** The bean factory must get a {@link NodeSource}. */
     public static NodeLifeCycle in(ConfigurableListableBeanFactory beans) {
+        return in(beans, suspended -> {});
+    }
+
+    public static NodeLifeCycle in(ConfigurableListableBeanFactory beans, Consumer<Boolean> callbacksSuspended) {
         return new NodeLifeCycle(
-                beans, suspended -> {}, new Coordinator(CoordinationSettings.DEFAULTS), true, Duration.ZERO);
+                beans, callbacksSuspended, new Coordinator(CoordinationSettings.DEFAULTS), true, Duration.ZERO);
     }
 
     public static RestartableNode facadeOf(NodeLifeCycle lifeCycle) {
