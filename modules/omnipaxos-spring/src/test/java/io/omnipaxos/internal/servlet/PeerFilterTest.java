@@ -130,7 +130,7 @@ class PeerFilterTest {
                     .containsExactlyInAnyOrder(Nodes.heartbeat(1, 2, round), Nodes.entries(1, 2, round, round * 500));
         }
 
-        await().until(() -> one.messages().sent() == 200);
+        await().until(() -> one.messages().sent() == two.messages().received());
         assertThat(inboxOfOne.reconnected).containsExactly(2L);
         assertThat(one.messages().dropped()).isZero();
         // Only the requests that keep the connections ready.
@@ -149,7 +149,7 @@ class PeerFilterTest {
                 ((StandardContext) tomcat.getHost().findChild(path)).filterStart();
             });
             receiver.start(inboxOfTwo);
-            sender.start(new Inbox());
+            sender.start(inboxOfOne);
 
             awaitStreams(sender, receiver);
             sender.send(List.of(Nodes.heartbeat(1, 2, 1)));
@@ -158,10 +158,16 @@ class PeerFilterTest {
         }
     }
 
-    private static void awaitStreams(HttpTransport first, HttpTransport second) {
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> first.connections().get(2L).streaming()
-                        && second.connections().get(1L).streaming());
+    /** Requests carry the invitations, and idle nodes send few. */
+    private void awaitStreams(HttpTransport first, HttpTransport second) {
+        await().atMost(Duration.ofSeconds(30)).until(() -> {
+            first.send(List.of(Nodes.heartbeat(1, 2, 0)));
+            inboxOfTwo.next();
+            second.send(List.of(Nodes.heartbeat(2, 1, 0)));
+            inboxOfOne.next();
+            return first.connections().get(2L).streaming()
+                    && second.connections().get(1L).streaming();
+        });
     }
 
     @ParameterizedTest
