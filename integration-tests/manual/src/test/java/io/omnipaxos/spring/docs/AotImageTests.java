@@ -37,6 +37,7 @@ class AotImageTests {
             127.0.0.1 localhost
             127.0.0.1 app-0.app-peers.shop.svc.cluster.local app-0.app-peers
             127.0.0.2 app-1.app-peers.shop.svc.cluster.local app-1.app-peers
+            127.0.0.3 app-2.app-peers.shop.svc.cluster.local app-2.app-peers
             """;
 
     @TempDir
@@ -55,7 +56,7 @@ class AotImageTests {
 
     @Test
     void theStatefulSetNeedsNoSettingsAtBuildTime() throws Exception {
-        buildAndRun("kubernetes.yml", 2, Map.of());
+        buildAndRun("kubernetes.yml", 3, Map.of());
 
         try (ChildProcess checkpoint = image.start(
                 "checkpoint",
@@ -79,7 +80,7 @@ class AotImageTests {
     void theOverlayNeedsItsManagementSettings() throws Exception {
         buildAndRun(
                 "kubernetes-production.yml",
-                2,
+                3,
                 Map.of(
                         "MANAGEMENT_SERVER_PORT", "8081",
                         "MANAGEMENT_ENDPOINTS_WEB_EXPOSURE_INCLUDE", "health,omnipaxos"));
@@ -90,14 +91,14 @@ class AotImageTests {
         buildAndRun("deployment.yml", 1, Map.of("OMNIPAXOS_MODE", "database"));
     }
 
-    private void buildAndRun(String file, int quorum, Map<String, String> ofBuild) throws Exception {
+    private void buildAndRun(String file, int replicas, Map<String, String> ofBuild) throws Exception {
         image = new AotApplication(AnnotatedApplication.class, directory, ofBuild);
         Files.writeString(directory.resolve("hosts"), HOSTS);
         train(ofBuild);
-        run(Manifest.of(file), quorum, "archive", "-XX:SharedArchiveFile=app.jsa");
+        run(Manifest.of(file), replicas, "archive", "-XX:SharedArchiveFile=app.jsa");
         // Spring Boot requires that version in native mode.
         if (Runtime.version().feature() >= 25) {
-            run(Manifest.of(file), quorum, "native", AotApplication.NATIVE_MODE);
+            run(Manifest.of(file), replicas, "native", AotApplication.NATIVE_MODE);
         }
     }
 
@@ -125,15 +126,16 @@ class AotImageTests {
         assertThat(directory.resolve("training")).doesNotExist();
     }
 
-    private void run(Manifest manifest, int quorum, String mode, String option) throws Exception {
+    private void run(Manifest manifest, int replicas, String mode, String option) throws Exception {
         Map<String, String> variables = manifest.variables();
         // These options size the heap for a container.
         variables.remove("JAVA_TOOL_OPTIONS");
         variables.put("SPRING_MAIN_CLOUDPLATFORM", "kubernetes");
         variables.put("OMNIPAXOS_TRANSPORT_PORT", ports.get(1).toString());
         // These pods have no volume, and the one in database mode has a local H2.
-        variables.put(quorum == 1 ? "OMNIPAXOS_SINGLENODE" : "OMNIPAXOS_STORAGE_TYPE", quorum == 1 ? "true" : "memory");
-        for (int ordinal = 0; ordinal < quorum; ordinal++) {
+        variables.put(
+                replicas == 1 ? "OMNIPAXOS_SINGLENODE" : "OMNIPAXOS_STORAGE_TYPE", replicas == 1 ? "true" : "memory");
+        for (int ordinal = 0; ordinal < replicas; ordinal++) {
             variables.put("OMNIPAXOS_TRANSPORT_ADDRESS", address(ordinal));
             if (variables.replace("MANAGEMENT_SERVER_PORT", ports.get(2).toString()) != null) {
                 variables.put("MANAGEMENT_SERVER_ADDRESS", address(ordinal));
