@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryTables implements LogTables, SlotTable<LogTables.Poll> {
 
     private final TreeMap<Long, LogRow> rows = new TreeMap<>();
-    private final Map<Long, SessionRow> sessions = new TreeMap<>();
+    final Map<Long, SessionRow> sessions = new TreeMap<>();
     private final Map<Part, byte[]> parts = new HashMap<>();
 
     /** Only those that were ever taken. */

@@ -6,6 +6,8 @@ import io.omnipaxos.internal.database.LogTables.SessionRow;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SessionWatchTest {
 
@@ -43,6 +45,20 @@ class SessionWatchTest {
         pollWithCounter(2);
 
         assertThat(watch.hasEnded(SESSION)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true", "3, false"})
+    void renewalAfterTheLastPollKeepsAnExpiredRow(long stored, boolean deleted) {
+        MemoryTables tables = new MemoryTables();
+        tables.insertSession(new SessionRow(SESSION, stored, 100));
+        for (long now = 0; now <= 100; now += 10) {
+            watch.observe(Map.of(SESSION, new SessionRow(SESSION, 2, 100)), now, now);
+        }
+
+        assertThat(watch.expire(tables)).isTrue();
+
+        assertThat(tables.sessions.isEmpty()).isEqualTo(deleted);
     }
 
     @Test
