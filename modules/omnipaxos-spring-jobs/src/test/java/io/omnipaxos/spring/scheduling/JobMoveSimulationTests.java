@@ -188,7 +188,7 @@ class JobMoveSimulationTests {
         SimulatedNode updated = observe(cluster.node().named().fixedRate(period, Duration.ZERO), () -> {});
         cluster.assignName(updated);
         cluster.pass("20s");
-        assertThat(cluster.appends).isEqualTo(1);
+        assertThat(cluster.appends).as("one adoption for each leadership").isEqualTo(2);
         cluster.crash(updated);
         cluster.pass("10s");
 
