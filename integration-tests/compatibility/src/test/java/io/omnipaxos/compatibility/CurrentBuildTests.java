@@ -8,22 +8,20 @@ import org.junit.jupiter.api.TestFactory;
 
 /** The programs behave on the current build as the manual of the last release describes. */
 @Tag("long")
+@Tag("releases")
 class CurrentBuildTests {
 
     @TestFactory
-    @Tag("gate")
     Stream<DynamicTest> onPostgres() throws IOException {
         return ProgramRun.onPostgres(Library.current()).run();
     }
 
     @TestFactory
-    @Tag("releases")
     Stream<DynamicTest> onMariaDb() throws IOException {
         return ProgramRun.onMariaDb(Library.current()).run();
     }
 
     @TestFactory
-    @Tag("releases")
     Stream<DynamicTest> withProcesses() throws IOException {
         return ProgramRun.withProcesses(Library.current()).run();
     }

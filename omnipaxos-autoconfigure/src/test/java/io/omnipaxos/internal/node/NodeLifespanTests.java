@@ -207,6 +207,7 @@ class NodeLifespanTests {
     }
 
     @Test
+    @Tag("long")
     void leavesALockTakenThatOutlastsTheShutdown(CapturedOutput output) throws InterruptedException {
         refresh("database", "spring.lifecycle.timeout-per-shutdown-phase=300ms", "omnipaxos.lease.duration=60s");
         FencedLock lock = locks().tryLock("held", Duration.ofSeconds(30)).orElseThrow();

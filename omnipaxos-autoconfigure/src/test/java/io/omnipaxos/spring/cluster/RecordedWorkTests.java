@@ -54,7 +54,7 @@ class RecordedWorkTests {
 
     @Test
     @Tag("long")
-    @Tag("gate")
+    @Tag("releases")
     void continuesFromTheLastReleaseInDatabaseMode() throws IOException {
         assertContinuesInDatabaseMode(Releases.last());
     }
