@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosDataSource;
@@ -53,17 +52,14 @@ class H2DatabaseModeTests extends DatabaseModeContract {
     @Test
     void qualifierSelectsTheDataSourceAndTheModeIsTheOnlySetting() {
         runner.withUserConfiguration(TwoDataSources.class).run(context -> {
-            new Instance(context).awaitToken();
+            Instance instance = new Instance(context);
+            instance.awaitToken();
 
             assertThat(new JdbcTemplate(context.getBean("log", DataSource.class))
                             .queryForList("SELECT * FROM omnipaxos_cluster"))
                     .hasSize(1);
-            assertThat(context.getBean(RestartableNode.class)
-                            .status()
-                            .orElseThrow()
-                            .features()
-                            .level())
-                    .isGreaterThan(1);
+            await().until(() ->
+                    instance.node().status().orElseThrow().features().level() == 4);
         });
     }
 
