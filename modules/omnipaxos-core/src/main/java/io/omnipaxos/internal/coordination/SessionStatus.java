@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param locksHeld the locks that this process holds
  * @param locksWaiting the unfinished lock requests of this process
  * @param clusterLocks the keys that are taken in the cluster
- * @param problem why this process needs a session and has none, or null
+ * @param problem why this process needs a session and has none, or why it refuses all locks; otherwise null
  */
 public record SessionStatus(
         long session,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.fixtures.DatabaseServer;
+import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.spring.StartupFault;
 import java.util.Arrays;
 import java.util.Locale;
@@ -41,7 +42,9 @@ abstract class DatabaseServerContract extends DatabaseModeContract {
 
     @Test
     void replicaThatMayNotUseTheClustersLockTableLeadsButRefusesLocks() {
-        start().lockOnce();
+        Instance first = start();
+        first.lockOnce();
+        await().until(() -> first.node().status().orElseThrow().features().level() == 4);
         stopAll();
         server().createUser(prefix);
         for (Table table : Table.REQUIRED) {
@@ -53,6 +56,8 @@ abstract class DatabaseServerContract extends DatabaseModeContract {
 
         assertThat(restricted.awaitToken()).isPositive();
         assertThatThrownBy(restricted::lockOnce).hasMessageContaining("has started without it");
+        assertThat(restricted.context().getBean(Coordinator.class).status().problem())
+                .contains("locks are refused", "has started without it");
     }
 
     private void runAction(StartupFault fault) {
