@@ -180,6 +180,7 @@ class WrittenPropertiesTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         peers: ["http://127.0.0.1", "http://[::1]"] | omnipaxos.peers   | is numbered from 0, as a list is, but each URL needs the pid of its node
+        peers: {008: "http://a", 010: "http://b"} | omnipaxos.peers.008 | is the same pid as omnipaxos.peers.8
         peers: "http://127.0.0.1,http://[::1]"    | omnipaxos.peers   | each peer needs its own
         tick-interval: 10 sec                     | omnipaxos.tick-interval | is not a duration; write for example 500ms or 10s
         lease.duration: 10s                       | omnipaxos.lease.duration | is longer than the election timeout of 500ms
