@@ -1,6 +1,5 @@
 package io.omnipaxos.faults.cluster;
 
-import io.omnipaxos.fixtures.MovedClasses;
 import io.omnipaxos.fixtures.Repository;
 import java.io.IOException;
 import java.io.InputStream;
