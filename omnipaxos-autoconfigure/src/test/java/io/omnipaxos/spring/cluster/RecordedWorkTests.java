@@ -52,19 +52,21 @@ class RecordedWorkTests {
         return RecordedServicesTests.earlierReleasesFrom("0.4.0");
     }
 
-    @Test
-    @Tag("long")
-    @Tag("releases")
-    void continuesFromTheLastReleaseInDatabaseMode() throws IOException {
-        assertContinuesInDatabaseMode(Releases.last());
+    static List<String> lastRelease() {
+        return List.of(Releases.last());
     }
 
     @ParameterizedTest
-    @MethodSource("earlierReleases")
+    @MethodSource({"earlierReleases", "lastRelease"})
     @Tag("long")
     @Tag("releases")
-    void continuesFromAnEarlierReleaseInDatabaseMode(String release) throws IOException {
-        assertContinuesInDatabaseMode(release);
+    void continuesInDatabaseMode(String release) throws IOException {
+        DataSource database = restore(release, "database.sql");
+
+        try (WorkApplication application = new WorkApplication(
+                database, KEYS, "omnipaxos.mode=database", "omnipaxos.database.initialize-schema=never")) {
+            assertContinues(application, new JdbcTemplate(database));
+        }
     }
 
     @Test
@@ -78,15 +80,6 @@ class RecordedWorkTests {
     @Tag("releases")
     void continuesFromAnEarlierReleaseInEmbeddedMode(String release, @TempDir Path directory) throws IOException {
         assertContinuesInEmbeddedMode(release, directory);
-    }
-
-    private static void assertContinuesInDatabaseMode(String release) throws IOException {
-        DataSource database = restore(release, "database.sql");
-
-        try (WorkApplication application = new WorkApplication(
-                database, KEYS, "omnipaxos.mode=database", "omnipaxos.database.initialize-schema=never")) {
-            assertContinues(application, new JdbcTemplate(database));
-        }
     }
 
     private static void assertContinuesInEmbeddedMode(String release, Path directory) throws IOException {
