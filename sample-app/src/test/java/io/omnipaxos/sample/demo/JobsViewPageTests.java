@@ -140,6 +140,7 @@ class JobsViewPageTests {
                     "--omnipaxos.storage.directory=" + directory.resolve("node-" + pid),
                     "--omnipaxos.election-tick-timeout=60",
                     "--omnipaxos.dashboard.enabled=true",
+                    "--omnipaxos.dashboard.show-details=always",
                     "--management.endpoint.omnipaxos.access=unrestricted"));
         }
         await().atMost(TIMEOUT).until(() -> leads(1) || leads(2));
