@@ -10,6 +10,7 @@ import io.omnipaxos.internal.redis.LeaderPublication;
 import io.omnipaxos.internal.redis.TestRedis;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.NotLeaderException;
+import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.redis.FencedRedisOperations;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +68,14 @@ class RedisAutoConfigurationTests {
         contextRunner
                 .withPropertyValues("omnipaxos.redis.publish-leader=1")
                 .run(context -> assertThat(context).hasSingleBean(LeaderPublication.class));
+    }
+
+    @Test
+    void theLeaderCanBePublishedBesideLeaderOnlyWork() {
+        contextRunner
+                .withPropertyValues("omnipaxos.redis.publish-leader=true")
+                .withBean(Billing.class)
+                .run(context -> assertThat(context).hasNotFailed().hasSingleBean(LeaderPublication.class));
     }
 
     @Test
@@ -188,6 +197,12 @@ class RedisAutoConfigurationTests {
             analysis = new StorageFailureAnalyzer().analyze(failure);
         }
         return analysis.getDescription() + "\n" + analysis.getAction();
+    }
+
+    static class Billing {
+
+        @LeaderOnly
+        public void bill() {}
     }
 
     @Configuration(proxyBeanMethods = false)

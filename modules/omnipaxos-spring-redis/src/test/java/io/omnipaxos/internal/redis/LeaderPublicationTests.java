@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -83,7 +84,7 @@ class LeaderPublicationTests {
         private void lose() {
             Tenure lost = new Tenure(Ballot.NONE, token);
             token = null;
-            publication.revoked(new LeaderRevokedEvent(lost, "lost"));
+            publication.onApplicationEvent(new PayloadApplicationEvent<>(this, new LeaderRevokedEvent(lost, "lost")));
         }
     }
 
