@@ -26,15 +26,12 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -53,7 +50,6 @@ import org.springframework.util.StringUtils;
 
 /** Each form of Spring's annotations has the same effect with a guard as in an application without the starter. */
 @EnabledIf(value = "hasDatabase", disabledReason = "Runs in the modules with H2")
-@ExtendWith(OutputCaptureExtension.class)
 class AnnotationFormsIT {
 
     private static final ConditionFactory SOON =
@@ -86,11 +82,13 @@ class AnnotationFormsIT {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("combinations")
-    void theResultIsTheSameOrStartupGivesTheReason(Guard guard, Form form, CapturedOutput output) {
+    void theResultIsTheSameOrStartupGivesTheReason(Guard guard, Form form) {
         List<String> control = CONTROLS.computeIfAbsent(form, unknown -> observe(form, Guard.NONE));
 
         if (guard == Guard.TASK) {
-            checkTask(form, control, output);
+            checkTask(form, control);
+        } else if (guard == Guard.LEADER_ONLY || guard == Guard.FENCED) {
+            checkLeaderOnly(form, guard, control);
         } else if (guard == Guard.FENCED_JOB
                 && begins(control, "")
                 && !form.source().matches(".*(IOException|readOnly = true\\) METHOD).*")) {
@@ -106,16 +104,32 @@ class AnnotationFormsIT {
         }
     }
 
-    private static void checkTask(Form form, List<String> control, CapturedOutput output) {
+    /** Startup refuses work that would silently be lost on a follower. */
+    private static void checkLeaderOnly(Form form, Guard guard, List<String> control) {
+        if (form.source().matches(".*@TransactionalEventListener(?!.*BEFORE_COMMIT).*")) {
+            assertRefused(form, guard, "listens after the commit");
+        } else if (control.contains("[OneTimeTask]")) {
+            assertRefused(form, guard, "runs only at startup");
+        } else {
+            assertThat(observe(form, guard)).isEqualTo(control);
+        }
+    }
+
+    private static void assertRefused(Form form, Guard guard, String reason) {
+        application(form, guard).run(context -> assertThat(context).getFailure().hasMessageContaining(reason));
+    }
+
+    private static void checkTask(Form form, List<String> control) {
         boolean transactional = begins(control, "") || form.source().contains("MANDATORY");
         application(form, Guard.TASK).run(context -> {
             if (form.kind() == Kind.ASYNC) {
                 assertThat(context).getFailure().hasMessageContaining("is @Async");
             } else if (transactional && form.source().matches(".*Transactional\\b.*")) {
                 assertThat(context).getFailure().hasMessageContaining("is @Transactional");
+            } else if (transactional) {
+                assertThat(context).getFailure().hasMessageContaining("has transaction advice");
             } else {
                 assertThat(context).hasNotFailed();
-                assertThat(output.getAll().contains("has transaction advice")).isEqualTo(transactional);
             }
         });
     }
