@@ -121,17 +121,14 @@ class AnnotationFormsIT {
 
     private static void checkTask(Form form, List<String> control) {
         boolean transactional = begins(control, "") || form.source().contains("MANDATORY");
-        application(form, Guard.TASK).run(context -> {
-            if (form.kind() == Kind.ASYNC) {
-                assertThat(context).getFailure().hasMessageContaining("is @Async");
-            } else if (transactional && form.source().matches(".*Transactional\\b.*")) {
-                assertThat(context).getFailure().hasMessageContaining("is @Transactional");
-            } else if (transactional) {
-                assertThat(context).getFailure().hasMessageContaining("has transaction advice");
-            } else {
-                assertThat(context).hasNotFailed();
-            }
-        });
+        if (form.kind() == Kind.ASYNC) {
+            assertRefused(form, Guard.TASK, "is @Async");
+        } else if (transactional) {
+            boolean annotated = form.source().matches(".*Transactional\\b.*");
+            assertRefused(form, Guard.TASK, annotated ? "is @Transactional" : "has transaction advice");
+        } else {
+            application(form, Guard.TASK).run(context -> assertThat(context).hasNotFailed());
+        }
     }
 
     private static List<String> observe(Form form, Guard guard) {

@@ -11,6 +11,7 @@ import io.omnipaxos.spring.redis.FencedRedisOperations;
 import java.time.Clock;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,6 +20,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /** Auto-configuration for what needs Spring Data Redis. Connects to nothing that is not asked for. */
@@ -61,6 +63,7 @@ public final class OmniPaxosRedisAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnBean(RestartableNode.class)
     @Conditional(PropertyCondition.LeaderIsPublished.class)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     LeaderPublication omniPaxosLeaderPublication(
             RedisConnectionFactory connections,
             NodeSettings omniPaxosNodeSettings,

@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.TransactionDefinition;
@@ -204,9 +207,19 @@ class BracketTests {
                                                 "@OnLeaderRevoked(stopsWork = true)")));
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = {UndecidedListenerBean.class, UndecidedLambda.class})
+    void aListenerBeanOfTheRevocationIsRefusedBesideWork(Class<?> bean) {
+        runner(List.of(bean))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(OmniPaxosStartupException.class)
+                        .hasMessageContainingAll(bean.getSimpleName(), "onApplicationEvent() does not state"));
+    }
+
     @Test
     void aRevocationThatOnlyLogsOrHasNoWorkBesideItStatesNothing() {
-        with(List.of(Logging.class, OfOtherName.class), (context, leadership) -> {
+        with(List.of(Logging.class, LoggingListenerBean.class, OfOtherName.class), (context, leadership) -> {
             leadership.elect("other");
             leadership.revoke("other");
 
@@ -375,6 +388,31 @@ class BracketTests {
         @EventListener(LeaderRevokedEvent.class)
         void end() {
             journal.add("ended");
+        }
+    }
+
+    record UndecidedListenerBean(Journal journal)
+            implements ApplicationListener<PayloadApplicationEvent<LeaderRevokedEvent>> {
+
+        @Override
+        public void onApplicationEvent(PayloadApplicationEvent<LeaderRevokedEvent> event) {
+            journal.add("ended");
+        }
+    }
+
+    static class UndecidedLambda {
+
+        @Bean
+        ApplicationListener<PayloadApplicationEvent<LeaderRevokedEvent>> listener(Journal journal) {
+            return event -> journal.add("ended");
+        }
+    }
+
+    static class LoggingListenerBean implements ApplicationListener<PayloadApplicationEvent<LeaderRevokedEvent>> {
+
+        @Override
+        public void onApplicationEvent(PayloadApplicationEvent<LeaderRevokedEvent> event) {
+            System.out.println(event.getPayload().reason());
         }
     }
 

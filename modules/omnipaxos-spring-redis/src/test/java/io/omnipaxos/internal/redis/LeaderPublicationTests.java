@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -84,7 +85,9 @@ class LeaderPublicationTests {
         private void lose() {
             Tenure lost = new Tenure(Ballot.NONE, token);
             token = null;
-            publication.onApplicationEvent(new PayloadApplicationEvent<>(this, new LeaderRevokedEvent(lost, "lost")));
+            SimpleApplicationEventMulticaster events = new SimpleApplicationEventMulticaster();
+            events.addApplicationListener(publication);
+            events.multicastEvent(new PayloadApplicationEvent<>(this, new LeaderRevokedEvent(lost, "lost")));
         }
     }
 

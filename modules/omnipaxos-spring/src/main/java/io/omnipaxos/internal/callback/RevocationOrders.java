@@ -15,8 +15,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.core.NativeDetector;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
 
 /**
  * Finds the revoked callbacks and listeners beside leader-only work that do not state their order. No default is right for all: before
@@ -49,12 +57,39 @@ final class RevocationOrders {
                         : !REVOKED.isUsedByWork(method) && withWork.contains(names.resolve(REVOKED.nameOn(method))))
                 .forEach(method -> add(faults, "@OnLeaderRevoked method ", method, "Write "));
         for (String name : withWork) {
-            ListenerCollector.listenersOf(
-                            name.isEmpty() ? LeaderRevokedEvent.class : NamedLeaderRevokedEvent.class, beans)
+            Class<?> event = name.isEmpty() ? LeaderRevokedEvent.class : NamedLeaderRevokedEvent.class;
+            Stream.concat(ListenerCollector.listenersOf(event, beans).stream(), listenerBeansOf(event, beans))
                     .forEach(method ->
-                            add(faults, "The listener of the revoked event ", method, "Replace @EventListener with "));
+                            add(faults, "The listener of the revoked event ", method, "Replace the listener with "));
         }
         return faults;
+    }
+
+    /** Returns the method of each {@link ApplicationListener} for the event, except those of infrastructure beans. */
+    private static Stream<Method> listenerBeansOf(Class<?> event, ConfigurableListableBeanFactory beans) {
+        return Stream.of(beans.getBeanNamesForType(ApplicationListener.class, true, false))
+                .filter(beans::containsBeanDefinition)
+                .filter(name -> beans.getBeanDefinition(name).getRole() != BeanDefinition.ROLE_INFRASTRUCTURE)
+                .flatMap(name -> {
+                    Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
+                    // A lambda's class has no type arguments, but its bean method has.
+                    return type != null
+                                    && (event == payloadOf(ResolvableType.forClass(type))
+                                            || event
+                                                    == payloadOf(beans.getMergedBeanDefinition(name)
+                                                            .getResolvableType()))
+                            ? Stream.of(ClassUtils.getMethod(
+                                    ClassUtils.getUserClass(type), "onApplicationEvent", ApplicationEvent.class))
+                            : Stream.empty();
+                });
+    }
+
+    private static @Nullable Class<?> payloadOf(ResolvableType listener) {
+        return listener.as(ApplicationListener.class)
+                .getGeneric()
+                .as(PayloadApplicationEvent.class)
+                .getGeneric()
+                .resolve();
     }
 
     /** A native image has no class files to read, and has passed this check on the JVM. */
