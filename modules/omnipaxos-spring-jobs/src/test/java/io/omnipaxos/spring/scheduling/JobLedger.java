@@ -373,6 +373,7 @@ final class JobLedger {
                 && claimed.cancelledAt == NEVER
                 && timeout == 0
                 && !overlaps
+                && !asynchronous
                 && !lockedElsewhere
                 && !changes.since(claimed.at)
                 && !world.wrongClocks;

@@ -47,6 +47,7 @@ class RandomJobsTests {
         "63168376, a deferred time waits behind the older backlog of another job",
         "84479543, the first period of a key ends within a tick of its adoption",
         "169336081, the older backlog of another job has the only thread",
+        "186790541, the node of an asynchronous run is paused",
         "231349681, the backlog of a gap waits behind a long run",
         "231349854, a frozen leader seems to lack the job",
         "231350912, a node crashes while its runs send signs of life",
