@@ -122,7 +122,8 @@ public final class LockSimulation {
         if (switches) {
             Instance older = start();
             cluster.time.pass(3 * SECOND);
-            long at = random.nextLong(DURATION / 3);
+            // If it leaves before the others have joined, one of them makes a cold start, and the rest wait for a lease.
+            long at = Math.max(random.nextLong(DURATION / 3), workload.calm ? SECOND : 0);
             cluster.time.after(at, older::shutDown);
             if (workload.calm) {
                 cluster.replicas.remove(older);
