@@ -122,7 +122,7 @@ public final class LockSimulation {
         if (switches) {
             Instance older = start();
             cluster.time.pass(3 * SECOND);
-            // If it leaves before the others have joined, one of them makes a cold start, and the rest wait for a lease.
+            // If it leaves before the others have joined, one makes a cold start, and the rest wait for a lease.
             long at = Math.max(random.nextLong(DURATION / 3), workload.calm ? SECOND : 0);
             cluster.time.after(at, older::shutDown);
             if (workload.calm) {
