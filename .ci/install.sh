@@ -5,7 +5,6 @@
 # a browser. The long tests of database mode start their own PostgreSQL, MariaDB and PgBouncer, and the Kubernetes tests create networks.
 install_needs() {
   local packages=() as_root=()
-  command -v javac >/dev/null || [ -n "${JAVA_HOME:-}" ] || packages+=(openjdk-17-jdk-headless)
   [ ! -x /sbin/ldconfig ] || /sbin/ldconfig -p | grep 'libssl\.so\.3' >/dev/null || packages+=(openssl)
   type -P kill >/dev/null || packages+=(procps)
   type -P ip >/dev/null || packages+=(iproute2)
@@ -47,14 +46,14 @@ install_from_conda() {
   micromamba create -y -q -p "$PWD/target/$1" -c conda-forge "${@:2}" >&2
 }
 
-# Prints the home of a JDK 25, which it installs if there is none.
-find_jdk_25() {
+# find_jdk VERSION: prints the home of that JDK, which it installs if there is none.
+find_jdk() {
   local home
-  for home in /usr/lib/jvm/* "$PWD/target/jdk-25/lib/jvm"; do
-    if [ -x "$home/bin/javac" ] && grep -qs '^JAVA_VERSION="25[."]' "$home/release"; then
+  for home in "${JAVA_HOME:-}" /usr/lib/jvm/* "$PWD/target/jdk-$1/lib/jvm"; do
+    if [ -x "$home/bin/javac" ] && grep -qs "^JAVA_VERSION=\"$1[.\"]" "$home/release"; then
       echo "$home"
       return
     fi
   done
-  install_from_conda jdk-25 openjdk=25 && echo "$PWD/target/jdk-25/lib/jvm"
+  install_from_conda "jdk-$1" "openjdk=$1" && echo "$PWD/target/jdk-$1/lib/jvm"
 }

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
           cache: maven
       - if: inputs.stage != 'gate'
         uses: mamba-org/setup-micromamba@v2

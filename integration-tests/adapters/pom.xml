@@ -16,7 +16,7 @@
     <description>Tests the adapters with ShedLock, Spring Integration and embedded message brokers</description>
 
     <properties>
-        <qpid.version>9.2.1</qpid.version>
+        <qpid.version>10.1.1</qpid.version>
         <tests.processes>${tests.processes.small-module}</tests.processes>
     </properties>
 
@@ -26,12 +26,12 @@
             <dependency>
                 <groupId>org.bouncycastle</groupId>
                 <artifactId>bcprov-jdk18on</artifactId>
-                <version>1.80</version>
+                <version>1.87</version>
             </dependency>
             <dependency>
                 <groupId>org.bouncycastle</groupId>
                 <artifactId>bcutil-jdk18on</artifactId>
-                <version>1.80</version>
+                <version>1.87</version>
             </dependency>
         </dependencies>
     </dependencyManagement>

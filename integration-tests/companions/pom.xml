@@ -19,9 +19,7 @@
         <!-- Starting applications keeps one processor busy, among the long tests as well. -->
         <tests.processes>2</tests.processes>
 
-        <!-- What applications take that follow its updates; the starter is built against the first release. -->
-        <spring-boot.version>4.1.3</spring-boot.version>
-        <rabbitmq.starter>spring-boot-starter-amqp</rabbitmq.starter>
+        <rabbitmq.starter>spring-boot-starter-rabbitmq</rabbitmq.starter>
         <!-- Later releases have no open-source licence. -->
         <liquibase.version>4.33.0</liquibase.version>
         <spring-modulith.version>2.1.1</spring-modulith.version>
@@ -296,12 +294,11 @@
 
     <profiles>
         <profile>
-            <!-- The same applications on the next release, with the starter as it was built against the older one. -->
-            <id>spring-boot-4.2</id>
+            <!-- The same applications on the previous release, with the starter as it was built against the latest one. -->
+            <id>spring-boot-4.1</id>
             <properties>
-                <spring-boot.version>4.2.0</spring-boot.version>
-                <!-- What has the older name is for AMQP 1.0 there. -->
-                <rabbitmq.starter>spring-boot-starter-rabbitmq</rabbitmq.starter>
+                <spring-boot.version>4.1.4</spring-boot.version>
+                <rabbitmq.starter>spring-boot-starter-amqp</rabbitmq.starter>
             </properties>
         </profile>
     </profiles>

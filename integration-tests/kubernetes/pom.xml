@@ -16,7 +16,7 @@
     <description>Runs the manual's manifests against a real control plane, with processes for containers</description>
 
     <properties>
-        <fabric8.version>7.9.1</fabric8.version>
+        <fabric8.version>8.0.0</fabric8.version>
         <tests.processes>1</tests.processes>
     </properties>
 

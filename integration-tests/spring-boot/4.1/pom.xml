@@ -11,7 +11,7 @@
 
     <artifactId>on-spring-boot-4.1</artifactId>
 
-    <description>The version that the starter is compiled against, alone and in one cluster with 3.5</description>
+    <description>The first release of 4.1, alone and in one cluster with 3.5</description>
 
     <properties>
         <spring-boot.version>4.1.0</spring-boot.version>

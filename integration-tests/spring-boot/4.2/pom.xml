@@ -11,10 +11,10 @@
 
     <artifactId>on-spring-boot-4.2</artifactId>
 
-    <description>The newest supported version</description>
+    <description>The version that the starter is compiled against</description>
 
     <properties>
-        <spring-boot.version>4.2.0</spring-boot.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
         <it.test>*IT,!AnnotationFormsIT</it.test>
     </properties>
 

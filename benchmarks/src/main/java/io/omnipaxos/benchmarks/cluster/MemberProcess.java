@@ -45,28 +45,26 @@ public final class MemberProcess {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             String[] words = line.split(" ", -1);
-            Object answer =
-                    switch (words[0]) {
-                        case "leads" -> member.isLeader();
-                        case "commit" -> commit();
-                        case "cpu" -> cpuNanos();
-                        case "load" ->
-                            load(Integer.parseInt(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
-                        case "gap" -> gapMillis(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
-                        case "until" -> awaitLeader(Boolean.parseBoolean(words[1]), Integer.parseInt(words[2]));
-                        case "locks" ->
-                            LockLoad.run(
-                                    member,
-                                    Integer.parseInt(words[1]),
-                                    words[2],
-                                    Boolean.parseBoolean(words[3]),
-                                    Long.parseLong(words[4]));
-                        case "declare" -> member.resources().declare(Integer.parseInt(words[1]));
-                        case "held" -> member.resources().namesHeld();
-                        case "hold" -> member.resources().hold(Integer.parseInt(words[1]));
-                        case "heap" -> heapBytes();
-                        default -> throw new IllegalArgumentException(line);
-                    };
+            Object answer = switch (words[0]) {
+                case "leads" -> member.isLeader();
+                case "commit" -> commit();
+                case "cpu" -> cpuNanos();
+                case "load" -> load(Integer.parseInt(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
+                case "gap" -> gapMillis(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+                case "until" -> awaitLeader(Boolean.parseBoolean(words[1]), Integer.parseInt(words[2]));
+                case "locks" ->
+                    LockLoad.run(
+                            member,
+                            Integer.parseInt(words[1]),
+                            words[2],
+                            Boolean.parseBoolean(words[3]),
+                            Long.parseLong(words[4]));
+                case "declare" -> member.resources().declare(Integer.parseInt(words[1]));
+                case "held" -> member.resources().namesHeld();
+                case "hold" -> member.resources().hold(Integer.parseInt(words[1]));
+                case "heap" -> heapBytes();
+                default -> throw new IllegalArgumentException(line);
+            };
             System.out.println(MARK + answer);
         }
     }

@@ -196,12 +196,11 @@ final class RunningCluster implements AutoCloseable {
     double locks(Clients clients, int threads, String key, boolean awaitRelease, int seconds)
             throws IOException, InterruptedException {
         Node leader = leader();
-        List<Node> callers =
-                switch (clients) {
-                    case LEADER -> List.of(leader);
-                    case FOLLOWER -> List.of(followerOf(leader));
-                    case ALL -> nodes;
-                };
+        List<Node> callers = switch (clients) {
+            case LEADER -> List.of(leader);
+            case FOLLOWER -> List.of(followerOf(leader));
+            case ALL -> nodes;
+        };
         for (Node node : callers) {
             node.in()
                     .println("locks " + threads + " " + key.replace("@", "n" + nodes.indexOf(node)) + " " + awaitRelease

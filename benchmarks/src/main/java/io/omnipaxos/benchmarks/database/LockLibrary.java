@@ -40,7 +40,7 @@ enum LockLibrary {
         }
     },
     SHEDLOCK {
-        /** ShedLock cannot wait for a lock, so this tries again at the interval of {@link JdbcLockRegistry}. */
+        // ShedLock cannot wait for a lock, so this tries again at the interval of JdbcLockRegistry.
         @Override
         Locks start(DataSource dataSource) {
             LockProvider provider = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()

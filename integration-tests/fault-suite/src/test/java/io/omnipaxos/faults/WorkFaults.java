@@ -67,12 +67,11 @@ final class WorkFaults {
 
     private static long awaitRun(Run run, Job.Selection work) {
         // A busy machine skips times of the slowest job first.
-        Job target =
-                switch (work) {
-                    case ALL -> Job.of(Variant.FENCED, Work.BATCH);
-                    case COMPARISON -> Job.of(Variant.FENCED, Work.LOOP);
-                    default -> Job.SHOP_BILL;
-                };
+        Job target = switch (work) {
+            case ALL -> Job.of(Variant.FENCED, Work.BATCH);
+            case COMPARISON -> Job.of(Variant.FENCED, Work.LOOP);
+            default -> Job.SHOP_BILL;
+        };
         return awaitBegin(run, target, Work.currentTime() + Work.PERIOD, System.nanoTime());
     }
 

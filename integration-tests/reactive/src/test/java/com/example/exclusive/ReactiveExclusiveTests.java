@@ -126,20 +126,16 @@ class ReactiveExclusiveTests {
     @ValueSource(strings = {"subscribeOn", "publishOn", "subscriber", "periodic"})
     void aCancelledCallKeepsItsLockUntilItsBlockingCallHasEnded(String thread) {
         BlockingCall jdbc = new BlockingCall();
-        Mono<?> work =
-                switch (thread) {
-                    case "subscribeOn" -> onAnotherThread(jdbc);
-                    case "publishOn" ->
-                        Mono.just(1)
-                                .hide()
-                                .publishOn(Schedulers.boundedElastic())
-                                .map(any -> jdbc.get());
-                    case "periodic" ->
-                        Flux.interval(Duration.ZERO, Duration.ofDays(1), Schedulers.boundedElastic())
-                                .map(tick -> jdbc.get())
-                                .then();
-                    default -> Mono.fromSupplier(jdbc);
-                };
+        Mono<?> work = switch (thread) {
+            case "subscribeOn" -> onAnotherThread(jdbc);
+            case "publishOn" ->
+                Mono.just(1).hide().publishOn(Schedulers.boundedElastic()).map(any -> jdbc.get());
+            case "periodic" ->
+                Flux.interval(Duration.ZERO, Duration.ofDays(1), Schedulers.boundedElastic())
+                        .map(tick -> jdbc.get())
+                        .then();
+            default -> Mono.fromSupplier(jdbc);
+        };
         Disposable call =
                 orders.mono(1L, work).subscribeOn(Schedulers.boundedElastic()).subscribe();
         jdbc.began.join();

@@ -105,15 +105,13 @@ public record BackupHeader(
         if (Arrays.mismatch(start, MAGIC) == start.length) {
             throw new EOFException();
         }
-        String action =
-                switch (start[0] & 0xff) {
-                    case 0x1f, 'P' -> "It appears to be compressed: decompress it first.";
-                    case '{', '<' -> "It appears to be an error response: take the backup again, with curl --fail.";
-                    case 0xff, 0xfe, 0xef ->
-                        "It appears to be converted to text, as the > operator of PowerShell does: take the backup again, with curl -o.";
-                    default ->
-                        "Use a file returned by the backup endpoint. Files from a storage directory are not backups.";
-                };
+        String action = switch (start[0] & 0xff) {
+            case 0x1f, 'P' -> "It appears to be compressed: decompress it first.";
+            case '{', '<' -> "It appears to be an error response: take the backup again, with curl --fail.";
+            case 0xff, 0xfe, 0xef ->
+                "It appears to be converted to text, as the > operator of PowerShell does: take the backup again, with curl -o.";
+            default -> "Use a file returned by the backup endpoint. Files from a storage directory are not backups.";
+        };
         throw new RestoreException("The file is not an OmniPaxos backup.", action);
     }
 

@@ -231,6 +231,7 @@ public final class WorkContext {
             return scope;
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void put(
                 State state, @Nullable Object currentValue, @Nullable Object scopedValue, List<OpenScope> open) {
             WorkContext current = state.current().with(this, currentValue);

@@ -54,7 +54,7 @@ final class Operator {
                 Comparator.comparing((SimulatedNode node) -> intended.contains(node.pid()))
                         .thenComparing(node -> !says(node, "It no longer votes"))
                         .thenComparing(SimulatedNode::isLeader)
-                        .thenComparing(node -> node.node().status().decidedIndex())
+                        .thenComparingLong(node -> node.node().status().decidedIndex())
                         .thenComparing(node -> says(node, "no other surviving node"))
                         .thenComparing(node -> status(node).survivorId() != null)
                         .thenComparing(node -> status(node).identity() != null));

@@ -21,20 +21,18 @@ final class SettingsChange {
     static NodeSettings apply(Action action, NodeSettings settings) {
         List<Long> arguments = action.arguments();
         NodeSettings.Builder builder = settings.toBuilder();
-        NodeSettings.Builder changed =
-                switch (action.kind()) {
-                    case SET_TIMEOUTS ->
-                        builder.ticks(
-                                        Duration.ofMillis(toInt(arguments.get(1)))
-                                                .dividedBy(ELECTION_TICKS),
-                                        ELECTION_TICKS,
-                                        settings.resendTicks())
-                                .lease(Duration.ofMillis(toInt(arguments.get(2))), settings.maxClockDrift());
-                    case SET_PEERS -> builder.configuration(configuration(arguments.subList(1, arguments.size())));
-                    case SET_ALONE -> builder.configuration(ClusterConfiguration.majority(1, arguments));
-                    case SET_MESSAGE_SIZE -> builder.maxMessageBytes(toInt(arguments.get(1)));
-                    default -> builder;
-                };
+        NodeSettings.Builder changed = switch (action.kind()) {
+            case SET_TIMEOUTS ->
+                builder.ticks(
+                                Duration.ofMillis(toInt(arguments.get(1))).dividedBy(ELECTION_TICKS),
+                                ELECTION_TICKS,
+                                settings.resendTicks())
+                        .lease(Duration.ofMillis(toInt(arguments.get(2))), settings.maxClockDrift());
+            case SET_PEERS -> builder.configuration(configuration(arguments.subList(1, arguments.size())));
+            case SET_ALONE -> builder.configuration(ClusterConfiguration.majority(1, arguments));
+            case SET_MESSAGE_SIZE -> builder.maxMessageBytes(toInt(arguments.get(1)));
+            default -> builder;
+        };
         return changed.build();
     }
 

@@ -72,6 +72,7 @@ final class Transcript {
         return true;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isNew(String who, Message news, boolean isLost) {
         if (news == Background.NOTHING) {
             return false;

@@ -124,16 +124,15 @@ class FailbackHandoverTest {
     }
 
     private void handOver(String cause) {
-        CompletableFuture<?> unused =
-                switch (cause) {
-                    case "transfer" -> local.transferTo(preferred.pid());
-                    case "resign" -> local.resign();
-                    case "shutdown" -> leader.node().handOver();
-                    default -> {
-                        leader.node().stepAsideFromNames(true);
-                        yield leader.node().offerLeadership();
-                    }
-                };
+        CompletableFuture<?> unused = switch (cause) {
+            case "transfer" -> local.transferTo(preferred.pid());
+            case "resign" -> local.resign();
+            case "shutdown" -> leader.node().handOver();
+            default -> {
+                leader.node().stepAsideFromNames(true);
+                yield leader.node().offerLeadership();
+            }
+        };
     }
 
     private CompletableFuture<?> write(String record) {

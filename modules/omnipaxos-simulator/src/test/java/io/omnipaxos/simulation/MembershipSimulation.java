@@ -88,12 +88,11 @@ public final class MembershipSimulation {
         int size = next.nodes().size();
         int mistake = random.nextInt(4);
         deployment.enabled = mistake != 0 || !deployment.current.contains(odd);
-        ClusterConfiguration wrong =
-                switch (mistake) {
-                    case 1 -> next.without(any(next.peersOf(odd)));
-                    case 2 -> new ClusterConfiguration(next.id(), next.nodes(), new Quorums(size, size, 2));
-                    default -> deployment.enabled ? withId(next.id() + 20, next) : next;
-                };
+        ClusterConfiguration wrong = switch (mistake) {
+            case 1 -> next.without(any(next.peersOf(odd)));
+            case 2 -> new ClusterConfiguration(next.id(), next.nodes(), new Quorums(size, size, 2));
+            default -> deployment.enabled ? withId(next.id() + 20, next) : next;
+        };
         // Without the opt-in, an empty storage cannot join with a raised id.
         losesDisks = deployment.enabled;
         deployment.deploy(wrong, odd);

@@ -67,7 +67,7 @@ final class BuildTimeConditionsProcessor implements BeanFactoryInitializationAot
                         String.valueOf(each.getOutcome().getMessage())));
             }
         }
-        return conditions;
+        return List.copyOf(conditions);
     }
 
     /** The import filters are the conditions on classes, beans and the application type, which a build fixes. */

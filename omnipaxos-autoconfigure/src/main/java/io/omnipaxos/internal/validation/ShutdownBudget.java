@@ -110,6 +110,7 @@ public final class ShutdownBudget {
     }
 
     /** Warns if the application has leader-only work, and gives its other jobs more time to finish than that work gets. */
+    @SuppressWarnings("ReferenceEquality")
     public static void warn(NodeSettings node, ApplicationContext context) {
         List<String> longer = longerTimeouts(node, context.getEnvironment());
         if (!longer.isEmpty() && context instanceof ConfigurableApplicationContext own) {

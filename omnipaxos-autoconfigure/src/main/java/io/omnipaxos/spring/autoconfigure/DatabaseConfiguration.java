@@ -73,6 +73,7 @@ class DatabaseConfiguration {
     @Bean
     @DependsOnDatabaseInitialization
     @ConditionalOnMissingBean
+    @SuppressWarnings("ReferenceEquality")
     LogDatabase omniPaxosLogDatabase(
             NodeSettings omniPaxosNodeSettings,
             DerivedSettings omniPaxosDerivedSettings,

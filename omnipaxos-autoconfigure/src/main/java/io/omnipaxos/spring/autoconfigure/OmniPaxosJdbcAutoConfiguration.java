@@ -28,6 +28,7 @@ public final class OmniPaxosJdbcAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
+    @SuppressWarnings("ReferenceEquality")
     FencingToken omniPaxosFencingToken(
             Leadership omniPaxosLeadership,
             ObjectProvider<Leaderships> omniPaxosLeaderships,

@@ -65,6 +65,7 @@ final class RefreshGate extends AbstractLifecycle implements ApplicationListener
 
     /** Only Spring Boot publishes an event after the refresh. Without it, a listener that is added this late comes last. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void start() {
         super.start();
         if (open.getCount() > 0 && !context.containsLocalBean("springApplicationArguments")) {
@@ -77,6 +78,7 @@ final class RefreshGate extends AbstractLifecycle implements ApplicationListener
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ApplicationStartedEvent event) {
         if (event.getApplicationContext() == context) {
             open.countDown();

@@ -186,6 +186,7 @@ abstract class DefaultFencingContract {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void failedChunkOfABatchKeepsTheEarlierOnesAndReportsThem() {
         work.leader(() -> assertThatExceptionOfType(DuplicateKeyException.class)
                 .isThrownBy(() -> jdbc.batchUpdate(

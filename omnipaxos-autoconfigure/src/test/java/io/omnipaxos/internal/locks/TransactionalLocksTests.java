@@ -112,22 +112,21 @@ class TransactionalLocksTests {
     void noUpdateIsLost(String api) {
         OmniPaxosLockRegistry registry = new OmniPaxosLockRegistry(locks);
         Runnable update = () -> inTransaction(() -> {
-            AutoCloseable lock =
-                    switch (api) {
-                        case "locks" -> locks.tryLock(key, WAIT).orElseThrow();
-                        case "registry" -> {
-                            Lock obtained = registry.obtain(key);
-                            obtained.lock();
-                            yield obtained::unlock;
-                        }
-                        default -> {
-                            Optional<SimpleLock> acquired = Optional.empty();
-                            while (acquired.isEmpty()) {
-                                acquired = shedLock(Duration.ZERO);
-                            }
-                            yield acquired.get()::unlock;
-                        }
-                    };
+            AutoCloseable lock = switch (api) {
+                case "locks" -> locks.tryLock(key, WAIT).orElseThrow();
+                case "registry" -> {
+                    Lock obtained = registry.obtain(key);
+                    obtained.lock();
+                    yield obtained::unlock;
+                }
+                default -> {
+                    Optional<SimpleLock> acquired = Optional.empty();
+                    while (acquired.isEmpty()) {
+                        acquired = shedLock(Duration.ZERO);
+                    }
+                    yield acquired.get()::unlock;
+                }
+            };
             increment();
             lock.close();
         });

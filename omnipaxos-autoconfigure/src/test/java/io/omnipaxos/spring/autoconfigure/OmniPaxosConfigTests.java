@@ -557,7 +557,7 @@ class OmniPaxosConfigTests {
     }
 
     /** What a person would see. */
-    static FailureAnalysis analysis(ApplicationContextAssertProvider<?> context) {
+    static FailureAnalysis analysis(ApplicationContextAssertProvider<?, ?> context) {
         assertThat(context).hasFailed();
         return SpringFactoriesLoader.forDefaultResourceLocation()
                 .load(FailureAnalyzer.class, SpringFactoriesLoader.ArgumentResolver.none(), (type, name, failure) -> {})

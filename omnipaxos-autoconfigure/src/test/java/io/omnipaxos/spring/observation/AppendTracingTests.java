@@ -45,8 +45,8 @@ class AppendTracingTests {
                 .toArray(ObservationHandler<?>[]::new);
         registry.observationConfig()
                 .observationHandler(new FirstMatchingCompositeObservationHandler(tracing))
-                .observationHandler(
-                        new TracingAwareMeterObservationHandler<>(new DefaultMeterObservationHandler(meters), tracer));
+                .observationHandler(new TracingAwareMeterObservationHandler<>(
+                        DefaultMeterObservationHandler.builder(meters).build(), tracer));
         return context.getBean(Activities.class);
     }
 

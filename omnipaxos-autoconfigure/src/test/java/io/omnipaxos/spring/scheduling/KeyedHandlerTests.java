@@ -55,7 +55,10 @@ class KeyedHandlerTests {
     @BeforeAll
     static void start() {
         ObservationRegistry observations = ObservationRegistry.create();
-        observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(METERS));
+        observations
+                .observationConfig()
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(METERS).build());
         TestPropertyValues.of("omnipaxos.storage.type=memory").applyTo(CONTEXT);
         CONTEXT.setClassLoader(LOADER);
         CONTEXT.registerBean(ObservationRegistry.class, () -> observations);

@@ -36,11 +36,10 @@ public class ClusterProblems {
     /** Says with 413 that the request is too large, and with 507 that there is no room for it. Nothing was written. */
     @ExceptionHandler
     ResponseEntity<ProblemDetail> tooMuch(MapLimitException failure) {
-        HttpStatus status =
-                switch (failure.limit()) {
-                    case KEY_SIZE, VALUE_SIZE -> HttpStatus.CONTENT_TOO_LARGE;
-                    case ENTRIES, MAP_SIZE -> HttpStatus.INSUFFICIENT_STORAGE;
-                };
+        HttpStatus status = switch (failure.limit()) {
+            case KEY_SIZE, VALUE_SIZE -> HttpStatus.CONTENT_TOO_LARGE;
+            case ENTRIES, MAP_SIZE -> HttpStatus.INSUFFICIENT_STORAGE;
+        };
         ProblemDetail problem = ProblemDetail.forStatusAndDetail(status, String.valueOf(failure.getMessage()));
         problem.setProperty("limit", failure.limit());
         return ResponseEntity.status(status)

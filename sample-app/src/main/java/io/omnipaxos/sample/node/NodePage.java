@@ -14,6 +14,7 @@ import org.springframework.web.util.HtmlUtils;
 @RestController
 public class NodePage {
 
+    @SuppressWarnings("InlineFormatString")
     private static final String PAGE = """
             <!doctype html>
             <html lang="en">

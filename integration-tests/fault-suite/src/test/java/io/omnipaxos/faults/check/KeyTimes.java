@@ -46,16 +46,15 @@ final class KeyTimes {
             for (List<Event> starts : agreedStarts(listing)) {
                 for (int i = 0; i < starts.size(); i++) {
                     long time = starts.get(i).value();
-                    boolean fits =
-                            switch (listing.type()) {
-                                case CRON -> time % listing.value() == 0;
-                                case INSTANT -> time == listing.value();
-                                // The same time twice is a violation of another rule.
-                                case RATE ->
-                                    i == 0
-                                            || time == starts.get(i - 1).value()
-                                            || time - starts.get(i - 1).value() >= listing.value();
-                            };
+                    boolean fits = switch (listing.type()) {
+                        case CRON -> time % listing.value() == 0;
+                        case INSTANT -> time == listing.value();
+                        // The same time twice is a violation of another rule.
+                        case RATE ->
+                            i == 0
+                                    || time == starts.get(i - 1).value()
+                                    || time - starts.get(i - 1).value() >= listing.value();
+                    };
                     if (!fits) {
                         violations.add(new Violation("a start does not fit " + listing, starts.get(i)));
                     }

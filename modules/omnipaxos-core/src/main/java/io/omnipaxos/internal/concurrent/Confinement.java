@@ -63,6 +63,7 @@ public final class Confinement {
     }
 
     /** Compares by identity, because a later call may bring an equal value. */
+    @SuppressWarnings("ReferenceEquality")
     public boolean covers(Object value) {
         return values.stream().anyMatch(own -> own == value);
     }

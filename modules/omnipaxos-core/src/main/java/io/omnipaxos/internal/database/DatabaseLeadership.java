@@ -157,7 +157,7 @@ final class DatabaseLeadership {
         NodeDirectory directory = runtime.node().directory();
         Comparator<Participant> preference = Comparator.<Participant, Boolean>comparing(
                         other -> !directory.isLastChoice(other.pid()))
-                .thenComparing(Participant::priority);
+                .thenComparingInt(Participant::priority);
         return cluster.others().stream()
                 .filter(other -> other.candidate() && other.isResponsive(now))
                 .filter(other -> wanted == 0 || other.participant().pid() == wanted)

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.embedded;
 
-import io.omnipaxos.internal.runtime.NodeView;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -22,7 +21,7 @@ final class SyncWatch {
         this.maxLagNanos = maxLag.toNanos();
     }
 
-    /** Called by the loop, with {@link NodeView#leaderDecidedIndex}. */
+    /** Called by the loop, with {@link ReplicaView#leaderDecidedIndex}. */
     void tick(OptionalLong leaderDecidedIndex, long appliedIndex, long nowNanos) {
         if (leaderDecidedIndex.isEmpty()) {
             inSync = false;

@@ -342,6 +342,7 @@ public final class CallbackQueue {
                         || !busy.term.equals(call.term));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private List<Call> abandonedOf(Call call) {
         return abandoned.stream()
                 .filter(busy -> busy.step.receiver() == call.step.receiver())

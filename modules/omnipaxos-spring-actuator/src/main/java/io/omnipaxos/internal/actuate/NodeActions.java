@@ -287,12 +287,11 @@ final class NodeActions {
     private WebEndpointResponse<ActionDescription> finish(String action, Begun begun) throws ActionRefusedException {
         try {
             ActionDescription description = begun.result.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-            int code =
-                    switch (description.outcome()) {
-                        case "DONE" -> 200;
-                        case "CONTINUES" -> 202;
-                        default -> 409;
-                    };
+            int code = switch (description.outcome()) {
+                case "DONE" -> 200;
+                case "CONTINUES" -> 202;
+                default -> 409;
+            };
             return response(code, description);
         } catch (TimeoutException takesLonger) {
             return response(202, ActionDescription.continues(action, "still in progress: " + begun.goesOn));

@@ -61,14 +61,13 @@ record JobCheck(JobStatus status, JobRecord record, JobRow row, List<Problem> pr
 
     private static Problem problem(JobProblem reported, String name) {
         Reason reason = reported.reason();
-        Kind kind =
-                switch (JobState.of(reason)) {
-                    case FAILED -> Kind.JOB_FAILED;
-                    case HUNG -> Kind.JOB_HUNG;
-                    case MISSED -> Kind.JOB_MISSED;
-                    case INVALID -> reason == Reason.INVALID_KEY ? Kind.KEY_INVALID : Kind.SUPPLIER_FAILING;
-                    default -> Kind.JOB_OVERDUE;
-                };
+        Kind kind = switch (JobState.of(reason)) {
+            case FAILED -> Kind.JOB_FAILED;
+            case HUNG -> Kind.JOB_HUNG;
+            case MISSED -> Kind.JOB_MISSED;
+            case INVALID -> reason == Reason.INVALID_KEY ? Kind.KEY_INVALID : Kind.SUPPLIER_FAILING;
+            default -> Kind.JOB_OVERDUE;
+        };
         Severity severity = reason == Reason.WAITING_FOR_NODE ? Severity.WARNING : Severity.ERROR;
         return Problem.of(kind, severity, reported.message(), reported.since())
                 .onJob(KeyNames.jobOf(name), KeyNames.keyOf(name), reason);

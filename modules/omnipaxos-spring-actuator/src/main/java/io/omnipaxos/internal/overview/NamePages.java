@@ -78,15 +78,13 @@ public final class NamePages {
     }
 
     Page<Name> read(Query query, Nodes nodes) {
-        Comparator<NameStatus> first =
-                switch (query.choice("sort", SORTS)) {
-                    case "state" -> Comparator.comparing(name -> name.holder() != null);
-                    case "holder" ->
-                        Comparator.comparing(name -> name.holder() == null
-                                ? ""
-                                : nodes.of(name.holder()).name());
-                    default -> Comparator.comparing(NameStatus::name);
-                };
+        Comparator<NameStatus> first = switch (query.choice("sort", SORTS)) {
+            case "state" -> Comparator.comparing(name -> name.holder() != null);
+            case "holder" ->
+                Comparator.comparing(name ->
+                        name.holder() == null ? "" : nodes.of(name.holder()).name());
+            default -> Comparator.comparing(NameStatus::name);
+        };
         Predicate<String> filter = query.filter();
         return Page.of(
                         scan.get().names().stream().filter(name -> filter.test(name.name())),

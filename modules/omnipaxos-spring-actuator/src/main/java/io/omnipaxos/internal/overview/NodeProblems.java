@@ -50,7 +50,7 @@ final class NodeProblems {
                     .forEach(member ->
                             problems.add(cluster(Severity.WARNING, message, new Node(member.pid(), member.name()))));
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     private static String quorum(NodeStatus status, List<Member> members) {
@@ -73,15 +73,14 @@ final class NodeProblems {
 
     static Problem ofComponent(ComponentProblem component, Node self) {
         String message = component.message();
-        Problem problem =
-                switch (component.kind()) {
-                    case FAILED_COMPONENT -> Problem.of(Kind.LISTENER_FAILED, Severity.ERROR, message, null);
-                    case STOPPED_COMPONENT -> Problem.of(Kind.LISTENER_STOPPED, Severity.WARNING, message, null);
-                    case FAILING_TASK -> Problem.of(Kind.TASK_FAILING, Severity.ERROR, message, null);
-                    case STUCK_TASK -> Problem.of(Kind.TASK_STUCK, Severity.ERROR, message, null);
-                    case BLOCKING_CALLBACK -> Problem.of(Kind.CALLBACK_OVERDUE, Severity.ERROR, message, null);
-                    case INTERRUPTED_CALLBACK -> Problem.of(Kind.CALLBACK_OVERDUE, Severity.WARNING, message, null);
-                };
+        Problem problem = switch (component.kind()) {
+            case FAILED_COMPONENT -> Problem.of(Kind.LISTENER_FAILED, Severity.ERROR, message, null);
+            case STOPPED_COMPONENT -> Problem.of(Kind.LISTENER_STOPPED, Severity.WARNING, message, null);
+            case FAILING_TASK -> Problem.of(Kind.TASK_FAILING, Severity.ERROR, message, null);
+            case STUCK_TASK -> Problem.of(Kind.TASK_STUCK, Severity.ERROR, message, null);
+            case BLOCKING_CALLBACK -> Problem.of(Kind.CALLBACK_OVERDUE, Severity.ERROR, message, null);
+            case INTERRUPTED_CALLBACK -> Problem.of(Kind.CALLBACK_OVERDUE, Severity.WARNING, message, null);
+        };
         return problem.onNode(self);
     }
 }

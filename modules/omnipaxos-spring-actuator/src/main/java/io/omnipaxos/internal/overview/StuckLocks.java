@@ -137,12 +137,11 @@ public final class StuckLocks {
     }
 
     private static String message(LockStatus lock, Reason reason) {
-        String callers =
-                switch (lock.waiters()) {
-                    case 0 -> "callers were refused";
-                    case 1 -> "1 request waits for it";
-                    default -> lock.waiters() + " requests wait for it";
-                };
+        String callers = switch (lock.waiters()) {
+            case 0 -> "callers were refused";
+            case 1 -> "1 request waits for it";
+            default -> lock.waiters() + " requests wait for it";
+        };
         return switch (reason) {
             case HELD -> "it has been taken for more than a minute, and " + callers;
             case ORPHANED ->

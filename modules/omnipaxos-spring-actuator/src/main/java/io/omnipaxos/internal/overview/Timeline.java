@@ -177,12 +177,11 @@ final class Timeline {
             return null;
         }
         boolean sameNode = previous.claim().node() == run.claim().node();
-        Cause cause =
-                switch (previous.outcome()) {
-                    case INTERRUPTED -> Cause.INTERRUPTED;
-                    case TIMED_OUT, CANCELLED -> sameNode ? Cause.ABANDONED : Cause.MOVED;
-                    default -> sameNode ? Cause.NEW_TOKEN : Cause.MOVED;
-                };
+        Cause cause = switch (previous.outcome()) {
+            case INTERRUPTED -> Cause.INTERRUPTED;
+            case TIMED_OUT, CANCELLED -> sameNode ? Cause.ABANDONED : Cause.MOVED;
+            default -> sameNode ? Cause.NEW_TOKEN : Cause.MOVED;
+        };
         return new Handover(nodes.of(previous), previous.id().token(), cause.name());
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.springframework.test.json.JsonAssert;
+import org.springframework.test.json.JsonComparator;
 import org.springframework.test.json.JsonCompareMode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.cfg.DateTimeFeature;
@@ -95,7 +95,7 @@ class OmniPaxosEndpointTests {
 
     private static void assertJson(JsonMapper mapper, NodeStatus status, String expected) {
         String actual = mapper.writeValueAsString(endpoint(status).describe());
-        JsonAssert.comparator(JsonCompareMode.STRICT)
+        JsonComparator.of(JsonCompareMode.STRICT)
                 .assertIsMatch(expected.formatted(status.features().own().version()), actual);
     }
 

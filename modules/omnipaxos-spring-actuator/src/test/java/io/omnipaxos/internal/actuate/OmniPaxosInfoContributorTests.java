@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.info.Info;
-import org.springframework.test.json.JsonAssert;
+import org.springframework.test.json.JsonComparator;
 import org.springframework.test.json.JsonCompareMode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -37,6 +37,6 @@ class OmniPaxosInfoContributorTests {
         Info.Builder builder = new Info.Builder();
         new OmniPaxosInfoContributor(() -> Optional.ofNullable(status)).contribute(builder);
         String actual = JsonMapper.shared().writeValueAsString(builder.build().getDetails());
-        JsonAssert.comparator(JsonCompareMode.STRICT).assertIsMatch(expected, actual);
+        JsonComparator.of(JsonCompareMode.STRICT).assertIsMatch(expected, actual);
     }
 }

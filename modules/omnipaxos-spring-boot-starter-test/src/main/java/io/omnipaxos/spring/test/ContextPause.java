@@ -81,6 +81,7 @@ final class ContextPause extends AbstractLifecycle implements ApplicationListene
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ApplicationContextEvent event) {
         if (event.getApplicationContext() != context) {
             return;

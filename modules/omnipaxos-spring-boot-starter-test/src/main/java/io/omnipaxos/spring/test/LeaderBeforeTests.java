@@ -14,6 +14,7 @@ import org.springframework.context.event.ApplicationContextEvent;
 record LeaderBeforeTests(ApplicationContext context) implements ApplicationListener<ApplicationContextEvent> {
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ApplicationContextEvent event) {
         if (event.getApplicationContext() == context && isAlone(context)) {
             context.getBeanProvider(BeanLeadership.class).ifAvailable(BeanLeadership::awaitFirstLeader);

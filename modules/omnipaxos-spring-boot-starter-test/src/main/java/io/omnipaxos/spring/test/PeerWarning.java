@@ -13,6 +13,7 @@ record PeerWarning(ApplicationContext context) implements ApplicationListener<Co
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerWarning.class);
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ContextRefreshedEvent event) {
         NodeSettings node = event.getApplicationContext() == context
                 ? context.getBeanProvider(NodeSettings.class).getIfAvailable()

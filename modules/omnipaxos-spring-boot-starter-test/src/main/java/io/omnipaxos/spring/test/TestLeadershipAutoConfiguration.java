@@ -149,7 +149,7 @@ final class TestLeadershipAutoConfiguration {
     }
 
     /** Not a {@link Leaderships} itself, so that the application finds only one. */
-    private record TestSessions(
+    record TestSessions(
             TestNames names,
             TestLocks locks,
             NodeSettings settings,
@@ -193,10 +193,11 @@ final class TestLeadershipAutoConfiguration {
 
     /** Before anything else closes. Events of child contexts arrive here as well. */
     @Order(Ordered.HIGHEST_PRECEDENCE)
-    private record TestLeadershipEnd(TestLeadership leadership, NodeParts parts, ApplicationContext context)
+    record TestLeadershipEnd(TestLeadership leadership, NodeParts parts, ApplicationContext context)
             implements ApplicationListener<ContextClosedEvent> {
 
         @Override
+        @SuppressWarnings("ReferenceEquality")
         public void onApplicationEvent(ContextClosedEvent event) {
             if (event.getApplicationContext() == context) {
                 parts.orderDestruction();

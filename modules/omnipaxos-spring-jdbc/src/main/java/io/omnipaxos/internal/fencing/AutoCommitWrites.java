@@ -103,6 +103,6 @@ final class AutoCommitWrites {
                 types.add(Type.getInternalName(ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean))));
             }
         }
-        return types;
+        return List.copyOf(types);
     }
 }

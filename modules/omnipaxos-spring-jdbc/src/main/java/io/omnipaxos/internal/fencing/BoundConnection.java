@@ -32,6 +32,7 @@ final class BoundConnection {
         return holder != null;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean isBound() {
         FencedDatabase database = manager.database();
         return database == null || holder == TransactionSynchronizationManager.getResource(database.dataSource());
@@ -47,6 +48,7 @@ final class BoundConnection {
     }
 
     /** Whether a holder belongs to this transaction, and would take a connection from the pool if it were used. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isUnconnected(Object other) {
         return holder == other && (DelayedConnection.of(manager.session()) != null || !Pools.hasTarget(connection()));
     }

@@ -78,13 +78,12 @@ final class CommitGuard implements TransactionSynchronization, OwnCallback {
         session.forbidAbort();
         outcome = status;
         hasCompleted = true;
-        boolean mayBeOpen =
-                switch (phase) {
-                    case RUNNING -> !hasSeenBeforeCompletion && status != STATUS_COMMITTED;
-                    case COMMIT_ANNOUNCED -> true;
-                    case ENDING -> status == STATUS_UNKNOWN;
-                    case VERIFIED -> false;
-                };
+        boolean mayBeOpen = switch (phase) {
+            case RUNNING -> !hasSeenBeforeCompletion && status != STATUS_COMMITTED;
+            case COMMIT_ANNOUNCED -> true;
+            case ENDING -> status == STATUS_UNKNOWN;
+            case VERIFIED -> false;
+        };
         if (mayBeOpen && isFenced.getAsBoolean()) {
             rollBack();
         }

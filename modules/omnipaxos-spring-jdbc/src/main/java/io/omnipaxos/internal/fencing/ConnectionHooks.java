@@ -90,6 +90,7 @@ final class ConnectionHooks {
     }
 
     /** A proxy that the application still has remains usable. */
+    @SuppressWarnings("ReferenceEquality")
     void remove() {
         pending.clear();
         if (inHolder != null && !isRemoved) {
@@ -177,6 +178,7 @@ final class ConnectionHooks {
                     : standIn;
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private InvocationHandler handlerOf(Object callee) {
             return (self, method, arguments) -> {
                 // The thread of an abort also passes the proxy in the pool.
@@ -202,6 +204,7 @@ final class ConnectionHooks {
             };
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private @Nullable Object delegate(Object self, Object callee, Method method, Object @Nullable [] arguments)
                 throws Throwable {
             BiConsumer<SQLException, Object> failures = listener;

@@ -122,6 +122,7 @@ class FencedJdbcTemplate extends JdbcTemplate {
 
     /** Each chunk commits by itself, as with auto-commit, so that a failure keeps the earlier ones. */
     @Override
+    @SuppressWarnings("deprecation") // Applications can still call it.
     public <T> int[][] batchUpdate(
             String sql, Collection<T> items, int batchSize, ParameterizedPreparedStatementSetter<T> setter) {
         if (batchSize < 1 || !needsTransaction(sql)) {

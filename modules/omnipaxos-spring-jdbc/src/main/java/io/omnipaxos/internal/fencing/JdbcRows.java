@@ -211,14 +211,13 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
         if (table.contains(".")) {
             return this;
         }
-        String sql =
-                switch (dialect) {
-                    case H2 -> "SELECT CURRENT_SCHEMA";
-                    case MYSQL -> "SELECT DATABASE()";
-                    case POSTGRESQL ->
-                        "SELECT COALESCE((SELECT nspname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
-                                + " WHERE pg_class.oid = to_regclass('" + table + "')), current_schema())";
-                };
+        String sql = switch (dialect) {
+            case H2 -> "SELECT CURRENT_SCHEMA";
+            case MYSQL -> "SELECT DATABASE()";
+            case POSTGRESQL ->
+                "SELECT COALESCE((SELECT nspname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
+                        + " WHERE pg_class.oid = to_regclass('" + table + "')), current_schema())";
+        };
         String schema = new JdbcRows(other, dialect, table, timeoutSeconds)
                 .query(sql, row -> Objects.requireNonNullElse(row.getString(1), ""))
                 .get(0);

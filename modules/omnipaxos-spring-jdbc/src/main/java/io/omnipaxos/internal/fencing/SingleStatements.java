@@ -42,6 +42,7 @@ final class SingleStatements {
      *
      * @param sql null if it is unknown, as that of a callback is, which then counts as a write
      */
+    @SuppressWarnings("ReferenceEquality")
     boolean prepare(@Nullable DataSource source, @Nullable String sql) {
         List<Grant> grants = Grant.current();
         if (grants.isEmpty() || source != dataSource || CurrentTransaction.isActive()) {

@@ -163,6 +163,7 @@ public final class Pools {
     }
 
     /** Returns whether the calling thread is known to get its connections from this pool, and as the pool has opened them. */
+    @SuppressWarnings("ReferenceEquality")
     public static boolean leadsTo(@Nullable DataSource dataSource, DataSource pool) {
         Method getter = dataSource == null
                 ? null

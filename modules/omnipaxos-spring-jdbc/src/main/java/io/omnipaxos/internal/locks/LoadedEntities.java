@@ -124,6 +124,7 @@ final class LoadedEntities {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void update(Object entity, EntityEntry entry, @Nullable Object row) {
         EntityPersister persister = entry.getPersister();
         if (row == null) {

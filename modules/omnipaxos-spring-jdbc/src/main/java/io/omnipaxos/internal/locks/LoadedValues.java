@@ -14,6 +14,7 @@ import org.springframework.dao.OptimisticLockingFailureException;
 record LoadedValues(SessionImplementor session, String key) {
 
     /** Ignores collections, which are compared by themselves. The class of a JSON column need not implement {@code equals}. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isSame(Type type, @Nullable Object one, @Nullable Object other) {
         if (type instanceof ComponentType embedded
                 && (one == null || other == null || one.getClass() == other.getClass())) {

@@ -52,6 +52,7 @@ final class Claim implements TransactionSynchronization {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isRepeated(TransactionSynchronization other) {
         return other instanceof Claim claim
                 && !claim.isTakenBack

@@ -322,15 +322,14 @@ class JobSafetyTests {
             ScheduledJobs jobs = nodes.get(random.nextInt(nodes.size())).jobs;
             Instant recent = Instant.ofEpochSecond(cluster.now.getEpochSecond() - random.nextInt(120));
             Instant round = Instant.ofEpochSecond(recent.getEpochSecond() / 10 * 10);
-            var unused =
-                    switch (random.nextInt(12)) {
-                        case 0 -> jobs.pause(JOB);
-                        case 1, 2, 3 -> jobs.resume(JOB);
-                        case 4 -> jobs.cancel(JOB);
-                        case 5 -> jobs.requestRun(JOB);
-                        case 6, 7, 8 -> jobs.rerun(JOB, round);
-                        default -> jobs.rerun(JOB, recent);
-                    };
+            var unused = switch (random.nextInt(12)) {
+                case 0 -> jobs.pause(JOB);
+                case 1, 2, 3 -> jobs.resume(JOB);
+                case 4 -> jobs.cancel(JOB);
+                case 5 -> jobs.requestRun(JOB);
+                case 6, 7, 8 -> jobs.rerun(JOB, round);
+                default -> jobs.rerun(JOB, recent);
+            };
         }
 
         private void injectFault() {

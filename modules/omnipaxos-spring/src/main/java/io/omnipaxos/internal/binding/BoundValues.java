@@ -96,7 +96,7 @@ public final class BoundValues implements ConfigurationPropertiesBindHandlerAdvi
                 super.onFinish(name, target, context, result);
             }
 
-            /** Without it the name would be one that no property has. */
+            // Without it the name would be one that no property has.
             private @Nullable Object known(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object value) {
                 Object unused = super.onSuccess(name, target, context, value == null ? "" : value);

@@ -91,6 +91,7 @@ record Callback(
     }
 
     /** Whether it is one of this bean, which may be the one behind the proxy. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isOf(Object bean) {
         return Proxies.targetOf(receiver) == Proxies.targetOf(bean);
     }

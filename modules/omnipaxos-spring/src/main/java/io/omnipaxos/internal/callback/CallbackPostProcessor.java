@@ -185,13 +185,14 @@ public final class CallbackPostProcessor
         methods.kinds()
                 .forEach((method, kinds) ->
                         kinds.forEach(kind -> callbacks.add(Callback.of(kind, beanName, bean, method))));
-        return callbacks;
+        return List.copyOf(callbacks);
     }
 
     /**
      * Asks the definition, as {@code isSingleton} of the bean factory would make a {@link FactoryBean}, which may be the
      * very bean that is being made. Inner beans have no definition of their own in the bean factory.
      */
+    @SuppressWarnings("ReferenceEquality")
     private boolean isSingleton(Object bean, String beanName) {
         ConfigurableListableBeanFactory factory = beanFactory();
         if (factory.containsBeanDefinition(beanName)

@@ -60,6 +60,7 @@ public final class CallbackVerifier implements SmartInitializingSingleton, Appli
 
     /** Refuses callbacks in a child context that has no post-processor to register them. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (!(event.getApplicationContext() instanceof ConfigurableApplicationContext context)) {
             return;

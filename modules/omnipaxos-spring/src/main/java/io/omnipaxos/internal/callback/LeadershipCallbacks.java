@@ -545,6 +545,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
         named.values().forEach(each -> each.unregister(bean));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void catchUp(List<Callback> ofBean) {
         Tenure presentTenure;
         LeaderChange presentChange;
@@ -559,12 +560,11 @@ public final class LeadershipCallbacks implements LeadershipListener {
         boolean isUpToDate =
                 !revokeIfElected(ofBean) && Objects.equals(presentTenure, electedBeans.tenureOf(ofBean.get(0)));
         for (Callback callback : inOrder(ofBean.stream())) {
-            Object present =
-                    switch (callback.kind()) {
-                        case ELECTED -> isUpToDate || callback.startsWork() ? null : presentTenure;
-                        case CHANGED -> presentChange;
-                        case REVOKED, TASK -> null;
-                    };
+            Object present = switch (callback.kind()) {
+                case ELECTED -> isUpToDate || callback.startsWork() ? null : presentTenure;
+                case CHANGED -> presentChange;
+                case REVOKED, TASK -> null;
+            };
             if (present != null) {
                 schedule(callback, present);
             }
@@ -641,6 +641,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
     }
 
     /** The bean of a queued callback may have been destroyed while another callback ran. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean isRegistered(Callback callback) {
         synchronized (monitor) {
             return callbacks.stream().anyMatch(present -> present.receiver() == callback.receiver());

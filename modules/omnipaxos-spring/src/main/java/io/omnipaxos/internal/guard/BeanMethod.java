@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 record BeanMethod(@Nullable Object target, Method method) {
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public boolean equals(@Nullable Object other) {
         return other instanceof BeanMethod that && that.target == target && that.method.equals(method);
     }

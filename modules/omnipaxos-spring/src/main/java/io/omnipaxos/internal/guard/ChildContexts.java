@@ -31,6 +31,7 @@ public final class ChildContexts implements ApplicationListener<ContextRefreshed
 
     /** Those of child contexts arrive here as well. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (event.getApplicationContext() instanceof ConfigurableApplicationContext child && child != parent) {
             ConfigurableListableBeanFactory beanFactory = child.getBeanFactory();

@@ -46,6 +46,7 @@ import org.springframework.util.ObjectUtils;
 final class KeyExpression {
 
     /** A compiled expression would concatenate its operands without {@link StableText}. */
+    @SuppressWarnings("deprecation") // The builder needs Spring Framework 7.1.
     private static final SpelExpressionParser PARSER =
             new SpelExpressionParser(new SpelParserConfiguration(SpelCompilerMode.OFF, null));
 

@@ -106,6 +106,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
 
     /** Returns null if the call is skipped, and throws if it is rejected. */
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable AdmittedCall begin(LeaderOnlyCall call, boolean retry) {
         MethodInvocation invocation = call.invocation();
         if (!retry && invocation instanceof ProxyMethodInvocation ofProxy) {

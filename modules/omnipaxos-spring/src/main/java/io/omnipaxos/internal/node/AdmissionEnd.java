@@ -25,6 +25,7 @@ public final class AdmissionEnd implements ApplicationListener<ContextClosedEven
 
     /** Events of child contexts arrive here as well, that of the management port for example. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ContextClosedEvent event) {
         if (event.getApplicationContext() == context) {
             // Leader-only work or a callback may be closing the context.

@@ -82,7 +82,7 @@ final class FailbackPolicy {
         private List<Long> requesters() {
             return reached.stream()
                     .filter(node -> request(node) > leader.priority())
-                    .sorted(Comparator.comparing(this::request)
+                    .sorted(Comparator.comparingLong(this::request)
                             .thenComparing(node -> node)
                             .reversed())
                     .toList();

@@ -65,6 +65,7 @@ public final class NodeEnd extends AbstractLifecycle implements SmartApplication
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ApplicationEvent event) {
         // The events of child contexts arrive here too.
         if (event.getSource() != context) {

@@ -148,6 +148,7 @@ public enum NonPublicMember {
     }
 
     /** Copies the instance fields whose value in the target matches, and returns such a value, or null if there is none. */
+    @SuppressWarnings("ReferenceEquality")
     public static @Nullable Object copyFields(Object source, Object target, Predicate<Object> matches) {
         AtomicReference<@Nullable Object> former = new AtomicReference<>();
         ReflectionUtils.doWithFields(

@@ -62,7 +62,9 @@ class ObservedActivitiesTests {
 
     @Test
     void anAppendIsObservedUntilItIsAnswered() {
-        registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        registry.observationConfig()
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(meters).build());
         CompletableFuture<Committed> answer = new CompletableFuture<>();
 
         CompletableFuture<Committed> returned = activities.append(3, () -> answer);

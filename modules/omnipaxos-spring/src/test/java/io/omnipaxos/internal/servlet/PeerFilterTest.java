@@ -304,7 +304,7 @@ class PeerFilterTest {
         MockHttpServletResponse response = new MockHttpServletResponse();
         PeerFilter filter = new PeerFilter("/omnipaxos", () -> one.endpoint());
 
-        new ForwardedHeaderFilter()
+        new ForwardedHeaderFilter(false)
                 .doFilter(request, response, (inner, answer) -> filter.doFilter(inner, answer, new MockFilterChain()));
 
         assertThat(response.getStatus()).isEqualTo(401);
@@ -381,7 +381,7 @@ class PeerFilterTest {
         filter(context, "proxy", proxy);
         filter(context, "peers", new PeerFilter("/omnipaxos", () -> transport.endpoint()));
         Tomcat.addServlet(context, "application", new Application());
-        context.addServletMappingDecoded("/*", "application");
+        context.addServletMapping("/*", "application");
     }
 
     private static void filter(StandardContext context, String name, Filter filter) {

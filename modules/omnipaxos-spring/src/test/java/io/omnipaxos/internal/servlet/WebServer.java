@@ -56,7 +56,7 @@ enum WebServer {
             }
             Context context = tomcat.addContext("", directory.toString());
             Tomcat.addServlet(context, "application", servlet);
-            context.addServletMappingDecoded("/*", "application");
+            context.addServletMapping("/*", "application");
             tomcat.start();
             return new Running(connector.getLocalPort(), () -> 0, () -> {
                 tomcat.stop();

@@ -90,13 +90,11 @@ class WebServerStreamsTest {
 
     private void start(Proof proof, Duration timeout) throws Exception {
         for (long pid = 1; pid <= 2; pid++) {
-            PeerSecurity security =
-                    switch (proof) {
-                        case NONE -> PeerSecurity.NONE;
-                        case SECRET -> PeerSecurity.sharedSecret("a secret of both");
-                        case TLS ->
-                            PeerSecurity.mutualTls(new PeerTls(certificates.material(WebServer.NAME, WebServer.NAME)));
-                    };
+            PeerSecurity security = switch (proof) {
+                case NONE -> PeerSecurity.NONE;
+                case SECRET -> PeerSecurity.sharedSecret("a secret of both");
+                case TLS -> PeerSecurity.mutualTls(new PeerTls(certificates.material(WebServer.NAME, WebServer.NAME)));
+            };
             HttpTransport transport = pair.start(new HttpTransportSettings(
                     "omnipaxos", pid, "/omnipaxos", timeout, timeout, timeout, 2 * LARGE, security, true));
             WebServer.Running server = kind.start(

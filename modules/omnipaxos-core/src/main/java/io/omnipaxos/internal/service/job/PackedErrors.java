@@ -102,7 +102,7 @@ final class PackedErrors {
             while (in.available() > 0) {
                 errors.add(in.readUTF());
             }
-            return errors;
+            return List.copyOf(errors);
         } catch (IOException | DataFormatException inMemory) {
             throw new IllegalStateException(inMemory);
         } finally {

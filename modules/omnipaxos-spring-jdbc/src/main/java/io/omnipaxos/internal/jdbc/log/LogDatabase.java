@@ -140,6 +140,7 @@ public final class LogDatabase {
     }
 
     /** Returns the qualified prefix of the tables if the transactions of a data source can verify lock slots, or null. */
+    @SuppressWarnings("ReferenceEquality")
     public @Nullable String prefixForFencing(DataSource transactional) {
         Tables ready = tables.obtain();
         return ready.fencesInSlots() && transactional == dataSource

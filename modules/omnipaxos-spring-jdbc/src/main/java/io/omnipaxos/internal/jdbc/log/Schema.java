@@ -110,12 +110,11 @@ final class Schema {
             // A wrongly escaped zero at the start would fail the query, which proves nothing.
             values[value] = (byte) ('A' + value);
         }
-        String hex =
-                switch (platform) {
-                    case H2 -> "SELECT RAWTOHEX(CAST(? AS VARBINARY))";
-                    case POSTGRESQL -> "SELECT encode(?, 'hex')";
-                    case MYSQL -> "SELECT HEX(?)";
-                };
+        String hex = switch (platform) {
+            case H2 -> "SELECT RAWTOHEX(CAST(? AS VARBINARY))";
+            case POSTGRESQL -> "SELECT encode(?, 'hex')";
+            case MYSQL -> "SELECT HEX(?)";
+        };
         for (String received : Queries.tryFirstColumn(connection, hex, (Object) values)) {
             if (!received.equalsIgnoreCase(HexFormat.of().formatHex(values))) {
                 throw fault(

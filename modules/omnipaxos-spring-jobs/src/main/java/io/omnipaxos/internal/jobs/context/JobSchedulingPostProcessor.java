@@ -71,6 +71,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     /** @param destroyed whether the target of the bean, which is a proxy, was destroyed */
     private record Owner(Object bean, Method method, boolean destroyed) {
 
+        @SuppressWarnings("ReferenceEquality")
         boolean hasTarget(Object target) {
             Object layer = bean;
             while (layer != null && layer != target) {
@@ -123,6 +124,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
      * and not before, because a scope creates it only on demand.
      */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void postProcessBeforeDestruction(Object bean, String name) {
         super.postProcessBeforeDestruction(bean, name);
         owners.values().removeIf(owner -> owner.bean() == bean);
@@ -204,6 +206,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ApplicationContextEvent event) {
         super.onApplicationEvent(event);
         reportSwitches();
@@ -215,6 +218,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     }
 
     /** Returns null for a method that is no job: it is not leader-only, or its bean has several instances and so no identity. */
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable JobOptions options(ScheduledMethod declared, Object bean) {
         Class<?> type = declared.type();
         Method method = declared.method();

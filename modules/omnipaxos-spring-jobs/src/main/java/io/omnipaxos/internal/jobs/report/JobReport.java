@@ -138,14 +138,13 @@ public final class JobReport {
         if (last == null) {
             return null;
         }
-        Reason reason =
-                switch (last.outcome()) {
-                    case FAILED -> Reason.FAILED;
-                    case TIMED_OUT -> Reason.TIMED_OUT;
-                    case INTERRUPTED -> Reason.INTERRUPTED;
-                    case SKIPPED -> Reason.SKIPPED;
-                    case RUNNING, SUCCEEDED, CANCELLED -> null;
-                };
+        Reason reason = switch (last.outcome()) {
+            case FAILED -> Reason.FAILED;
+            case TIMED_OUT -> Reason.TIMED_OUT;
+            case INTERRUPTED -> Reason.INTERRUPTED;
+            case SKIPPED -> Reason.SKIPPED;
+            case RUNNING, SUCCEEDED, CANCELLED -> null;
+        };
         String detail = last.error() == null
                 ? ""
                 : "Error: " + RunError.parse(last.error()).description();

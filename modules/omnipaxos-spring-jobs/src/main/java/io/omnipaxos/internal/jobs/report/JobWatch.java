@@ -201,12 +201,11 @@ final class JobWatch {
             job.submit(new Input.Removed(delay.timer()));
             return;
         }
-        String detail =
-                switch (reason) {
-                    case SCHEDULER_BUSY -> blockers.get();
-                    case NOT_DECLARED, NOT_STARTED -> "The leader is node " + directory.label(delay.leader());
-                    default -> "";
-                };
+        String detail = switch (reason) {
+            case SCHEDULER_BUSY -> blockers.get();
+            case NOT_DECLARED, NOT_STARTED -> "The leader is node " + directory.label(delay.leader());
+            default -> "";
+        };
         String node = Problems.runningNode(job.assess().runs()).orElseGet(() -> directory.label(delay.leader()));
         JobProblem problem = Problems.of(reason, Problems.Kind.of(job), node, delay.since(), now, detail);
         reported.put(job, problem);

@@ -128,7 +128,7 @@ public final class MessageSigner {
             for (String one : signature.split(SEPARATOR, -1)) {
                 parsed.add(HexFormat.of().parseHex(one.strip()));
             }
-            return parsed;
+            return List.copyOf(parsed);
         } catch (IllegalArgumentException notHexadecimal) {
             return List.of();
         }

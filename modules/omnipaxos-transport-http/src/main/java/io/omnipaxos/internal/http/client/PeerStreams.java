@@ -135,6 +135,7 @@ public final class PeerStreams implements ReversedStreams {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public synchronized void closed(StreamOutput output) {
         for (Streams streams : lanes.values()) {
             if (streams.outgoing != null && streams.outgoing.output == output) {
