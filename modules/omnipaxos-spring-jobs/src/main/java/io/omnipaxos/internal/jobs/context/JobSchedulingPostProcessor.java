@@ -11,6 +11,7 @@ import io.omnipaxos.internal.jobs.shedlock.ShedLockAdoption;
 import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.names.LeadershipNames;
 import io.omnipaxos.internal.reflection.KotlinNames;
+import io.omnipaxos.internal.reflection.Proxies;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.LeaderOnly;
@@ -120,16 +121,24 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     }
 
     /**
-     * A scope or a refresh destroys the target, and Spring then keeps the timers of its proxy. They end when a replacement is created
-     * and not before, because a scope creates it only on demand.
+     * A scope or a refresh destroys the target, and before version 7.1, Spring then keeps the timers of its proxy. They end when a
+     * replacement is created and not before, because a scope creates it only on demand.
      */
     @Override
-    @SuppressWarnings("ReferenceEquality")
     public void postProcessBeforeDestruction(Object bean, String name) {
-        super.postProcessBeforeDestruction(bean, name);
-        owners.values().removeIf(owner -> owner.bean() == bean);
+        if (owners.values().stream().anyMatch(owner -> owner.hasTarget(bean))) {
+            // Later versions know the timers only by the innermost target.
+            super.postProcessBeforeDestruction(Proxies.targetOf(bean), name);
+        }
+        release(bean, name);
         owners.replaceAll(
                 (job, owner) -> owner.hasTarget(bean) ? new Owner(owner.bean(), owner.method(), true) : owner);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void release(Object bean, String name) {
+        super.postProcessBeforeDestruction(bean, name);
+        owners.values().removeIf(owner -> owner.bean() == bean);
     }
 
     @Override
@@ -241,7 +250,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         }
         Owner former = owners.get(name);
         if (former != null && former.destroyed()) {
-            postProcessBeforeDestruction(former.bean(), owner);
+            release(former.bean(), owner);
         }
         Owner first = owners.computeIfAbsent(name, unowned -> new Owner(bean, method, false));
         if (first.bean() == bean && first.method().equals(method)) {
