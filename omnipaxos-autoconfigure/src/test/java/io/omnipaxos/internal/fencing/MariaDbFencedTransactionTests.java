@@ -427,8 +427,9 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
         assertThat(amount()).isZero();
     }
 
+    /** The driver omits the statements before the first one on a table, so nothing shows that the replay was complete. */
     @Test
-    void jobWhoseDriverReplaysItsTransactionCommits() {
+    void jobWhoseDriverReplaysItsTransactionIsRefusedWhole() {
         try (HikariDataSource replaying = new HikariDataSource()) {
             replaying.setJdbcUrl(url().replaceFirst("mariadb|mysql", "mariadb:sequential") + "&transactionReplay=true");
             replaying.setMaximumPoolSize(1);
@@ -442,11 +443,18 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
             Applications.on(replaying, leadership)
                     .withBean(FakeLocks.class)
                     .withBean(Work.class)
-                    .run(other -> job(
-                            other.getBean(Fencing.class), leadership, tokens.get(), "bill", new AtomicBoolean(), body));
+                    .run(other -> assertThatExceptionOfType(DataAccessException.class)
+                            .isThrownBy(() -> job(
+                                    other.getBean(Fencing.class),
+                                    leadership,
+                                    tokens.get(),
+                                    "bill",
+                                    new AtomicBoolean(),
+                                    body))
+                            .matches(Disruptions::isConnectionFailure));
         }
 
-        assertThat(amount()).isEqualTo(2);
+        assertThat(amount()).isZero();
     }
 
     @Test

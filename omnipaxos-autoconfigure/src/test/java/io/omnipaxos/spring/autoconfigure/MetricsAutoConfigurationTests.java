@@ -155,18 +155,22 @@ class MetricsAutoConfigurationTests {
 
     @Test
     void haveTagsOfFewValues() {
-        contextRunner.run(context -> {
-            MeterRegistry meters = context.getBean(MeterRegistry.class);
-            awaitLeader(context.getBean(Leadership.class));
-            for (int i = 0; i < 20; i++) {
-                context.getBean(RestartableNode.class).append(new byte[i]).get(30, TimeUnit.SECONDS);
-            }
+        contextRunner
+                .withPropertyValues("management.metrics.observations.include-active-long-task-timer=true")
+                .run(context -> {
+                    MeterRegistry meters = context.getBean(MeterRegistry.class);
+                    awaitLeader(context.getBean(Leadership.class));
+                    for (int i = 0; i < 20; i++) {
+                        context.getBean(RestartableNode.class)
+                                .append(new byte[i])
+                                .get(30, TimeUnit.SECONDS);
+                    }
 
-            assertThat(meters.getMeters().stream()
-                            .map(Meter::getId)
-                            .filter(id -> id.getName().startsWith("omnipaxos.append")))
-                    .hasSize(2);
-        });
+                    assertThat(meters.getMeters().stream()
+                                    .map(Meter::getId)
+                                    .filter(id -> id.getName().startsWith("omnipaxos.append")))
+                            .hasSize(2);
+                });
     }
 
     @Test

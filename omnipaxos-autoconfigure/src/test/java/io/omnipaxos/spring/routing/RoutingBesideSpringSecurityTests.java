@@ -9,6 +9,7 @@ import static com.github.tomakehurst.wiremock.client.WireMock.getRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlEqualTo;
 import static com.github.tomakehurst.wiremock.core.WireMockConfiguration.wireMockConfig;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.github.tomakehurst.wiremock.http.Fault;
 import com.github.tomakehurst.wiremock.junit5.WireMockExtension;
@@ -75,12 +76,15 @@ class RoutingBesideSpringSecurityTests {
     @ParameterizedTest
     @ValueSource(strings = {"/forward", "/redirect"})
     void whoIsNotLoggedInIsRefusedOnThisNode(String path) throws Exception {
+        await().until(follower::isIdle);
+        var before = follower.counts();
+
         assertThat(send(request(path)).statusCode()).isEqualTo(401);
         assertThat(send(request(path).header("Authorization", CREDENTIALS + "x"))
                         .statusCode())
                 .isEqualTo(401);
         LEADER.verify(0, anyRequestedFor(anyUrl()));
-        assertThat(follower.counts()).isEmpty();
+        assertThat(follower.counts()).isEqualTo(before);
     }
 
     @Test

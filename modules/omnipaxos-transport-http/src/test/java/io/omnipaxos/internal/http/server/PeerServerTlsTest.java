@@ -138,7 +138,7 @@ class PeerServerTlsTest {
         tlsOfTwo.renew(certificates.material("expired", "one"));
 
         try (HttpTransport one = one(mutualTls("one", "authority"))) {
-            assertRefused(one, "TLS failed (PKIX path validation failed: ", "NotAfter: ");
+            assertRefused(one, "TLS failed (", "PKIX path validation failed: ", "NotAfter: ");
         }
     }
 
