@@ -17,6 +17,8 @@
 
     <properties>
         <tests.processes>1</tests.processes>
+        <!-- Coroutines 1.11.0 restore a thread out of order after flowOn, and Micrometer asserts the order, with or without the starter. -->
+        <argLine>-da:io.micrometer.observation.contextpropagation...</argLine>
     </properties>
 
     <dependencies>

@@ -2,6 +2,7 @@ package com.example.coroutines
 
 import io.omnipaxos.cluster.ClusterConfiguration
 import io.omnipaxos.cluster.Quorums
+import io.omnipaxos.internal.guard.LeaderOnlyCalls
 import io.omnipaxos.leadership.Leadership
 import io.omnipaxos.leadership.NotLeaderException
 import io.omnipaxos.leadership.Tenure
@@ -9,7 +10,6 @@ import io.omnipaxos.node.AppendException
 import io.omnipaxos.node.NodeSettings
 import io.omnipaxos.spring.LeaderOnly
 import io.omnipaxos.spring.OnLeaderElected
-import io.omnipaxos.internal.guard.LeaderOnlyCalls
 import io.omnipaxos.spring.propagation.WorkContextElement
 import io.omnipaxos.spring.state.ReplicatedMaps
 import io.omnipaxos.spring.test.AutoConfigureTestLeadership
@@ -18,14 +18,18 @@ import io.omnipaxos.spring.test.TestLeadership
 import java.time.Duration
 import java.util.concurrent.CopyOnWriteArrayList
 import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.CoroutineName
 import kotlinx.coroutines.CoroutineStart.UNDISPATCHED
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
 import kotlinx.coroutines.awaitCancellation
 import kotlinx.coroutines.cancelAndJoin
+import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.flow.flowOn
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
+import kotlinx.coroutines.yield
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
 import org.awaitility.Awaitility.await
@@ -67,6 +71,20 @@ class CoroutineTests @Autowired constructor(
         assertThat(jobs.guarded { withContext(Dispatchers.IO) { leadership.fencingToken() } }).isEqualTo(token)
         assertThat(leadership.findFencingToken()).isEmpty
         assertThat(withContext(Dispatchers.IO) { leadership.findFencingToken() }).isEmpty
+    }
+
+    /** Version 1.11.0 of the coroutines restores the thread after `flowOn` only when it has resumed. */
+    @Test
+    fun `the function keeps its token after a flow with another context has suspended`(): Unit = runBlocking {
+        val token = leadership.elect().fencingToken()
+
+        val seen = jobs.guarded {
+            flow { emit(yield()) }.flowOn(CoroutineName("inner")).collect {}
+            leadership.findFencingToken()
+        }
+
+        assertThat(seen).hasValue(token)
+        assertThat(leadership.findFencingToken()).isEmpty
     }
 
     @Test

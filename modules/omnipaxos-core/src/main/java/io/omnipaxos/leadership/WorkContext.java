@@ -114,18 +114,12 @@ public final class WorkContext {
         return new WorkContext(both, Confinement.current());
     }
 
-    /** Replaces the context of the calling thread until that thread closes the scope. */
+    /** Replaces the context of the calling thread until that thread closes the scope, or one that encloses it. */
     public Admission.Scope bind() {
         State before = state();
         WorkContext bound = forThisThread();
         Runnable endTask = confinement == null || confinement.isHere() ? () -> {} : confinement.beginTask();
-        OpenScope scope = new OpenScope() {
-            @Override
-            void undo(State state) {
-                endTask.run();
-                set(before);
-            }
-        };
+        OpenScope scope = new ContextScope(before, endTask);
         set(new State(bound, bound, List.of(scope)));
         return scope;
     }
@@ -253,6 +247,9 @@ public final class WorkContext {
 
         @Override
         public final void close() {
+            if (closed) {
+                return;
+            }
             if (thread.equals(Thread.currentThread())) {
                 undo(state());
             } else if (WARNED.compareAndSet(false, true)) {
@@ -265,6 +262,29 @@ public final class WorkContext {
                                 new IllegalStateException("The scope was closed here"));
             }
             closed = true;
+        }
+    }
+
+    private static final class ContextScope extends OpenScope {
+
+        private final State before;
+        private final Runnable endTask;
+
+        ContextScope(State before, Runnable endTask) {
+            this.before = before;
+            this.endTask = endTask;
+        }
+
+        /** Ends the enclosed scopes first. Closed later, as coroutines can do, one would replace a context that has been bound since. */
+        @Override
+        void undo(State state) {
+            if (!state.open().isEmpty() && state.open().get(0) instanceof ContextScope inner && !inner.equals(this)) {
+                inner.close();
+                undo(state());
+                return;
+            }
+            endTask.run();
+            set(before);
         }
     }
 

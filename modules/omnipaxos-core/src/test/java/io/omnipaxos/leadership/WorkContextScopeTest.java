@@ -42,6 +42,26 @@ class WorkContextScopeTest {
     }
 
     @Test
+    void aWholeContextEndsWithTheOneThatEnclosesItAndSparesLaterOnes() {
+        Admission.Scope own = key.bind("work");
+        WorkContext work = WorkContext.current();
+        own.close();
+        Admission.Scope outer = work.bind();
+        Admission.Scope inner = work.bind();
+
+        outer.close();
+        String suspended = key.get();
+        Admission.Scope resumed = work.bind();
+        inner.close();
+        String afterwards = key.get();
+        resumed.close();
+
+        assertThat(suspended).isNull();
+        assertThat(afterwards).isEqualTo("work");
+        assertThat(key.get()).isNull();
+    }
+
+    @Test
     void aWholeContextThatClosesElsewhereIsRestoredOnItsThread() {
         Admission.Scope own = key.bind("own");
         Admission.Scope replaced = WorkContext.empty().bind();
