@@ -297,7 +297,7 @@
             <!-- The same applications on the previous release, with the starter as it was built against the latest one. -->
             <id>spring-boot-4.1</id>
             <properties>
-                <spring-boot.version>4.1.4</spring-boot.version>
+                <spring-boot.version>4.1.3</spring-boot.version>
                 <rabbitmq.starter>spring-boot-starter-amqp</rabbitmq.starter>
             </properties>
         </profile>

@@ -49,6 +49,7 @@ final class MeasuredCluster implements AutoCloseable {
                             "--omnipaxos.transport.port=" + ports.get(pid - 1),
                             "--omnipaxos.peers.1=http://127.0.0.1:" + ports.get(0),
                             "--omnipaxos.peers.2=http://127.0.0.1:" + ports.get(1),
+                            "--management.metrics.observations.include-active-long-task-timer=true",
                             "--management.metrics.use-global-registry=false",
                             "--spring.main.banner-mode=off"));
         }
