@@ -46,7 +46,10 @@ class AppendTracingTests {
         registry.observationConfig()
                 .observationHandler(new FirstMatchingCompositeObservationHandler(tracing))
                 .observationHandler(new TracingAwareMeterObservationHandler<>(
-                        DefaultMeterObservationHandler.builder(meters).build(), tracer));
+                        DefaultMeterObservationHandler.builder(meters)
+                                .includeActiveObservationLongTaskTimer(true)
+                                .build(),
+                        tracer));
         return context.getBean(Activities.class);
     }
 

@@ -57,8 +57,9 @@ class KeyedHandlerTests {
         ObservationRegistry observations = ObservationRegistry.create();
         observations
                 .observationConfig()
-                .observationHandler(
-                        DefaultMeterObservationHandler.builder(METERS).build());
+                .observationHandler(DefaultMeterObservationHandler.builder(METERS)
+                        .includeActiveObservationLongTaskTimer(true)
+                        .build());
         TestPropertyValues.of("omnipaxos.storage.type=memory").applyTo(CONTEXT);
         CONTEXT.setClassLoader(LOADER);
         CONTEXT.registerBean(ObservationRegistry.class, () -> observations);

@@ -63,8 +63,9 @@ class ObservedActivitiesTests {
     @Test
     void anAppendIsObservedUntilItIsAnswered() {
         registry.observationConfig()
-                .observationHandler(
-                        DefaultMeterObservationHandler.builder(meters).build());
+                .observationHandler(DefaultMeterObservationHandler.builder(meters)
+                        .includeActiveObservationLongTaskTimer(true)
+                        .build());
         CompletableFuture<Committed> answer = new CompletableFuture<>();
 
         CompletableFuture<Committed> returned = activities.append(3, () -> answer);
