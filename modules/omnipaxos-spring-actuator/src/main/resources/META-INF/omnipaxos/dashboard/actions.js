@@ -61,7 +61,8 @@ async function perform(button, action, { cluster, onChange }) {
   notify(button, 'busy', 'Sending the request …');
   try {
     const { outcome, message } = await post(action.fields, cluster.actionRoute, RETRIES_PER_NODE * (cluster.responders.length - 1));
-    notify(button, TONES[outcome] ?? 'bad', outcome === 'DONE' ? action.done ?? `${capitalized(message)}.` : `${inWords(outcome)}: ${cluster.withNames(message)}`);
+    const text = outcome === 'DONE' ? action.done ?? cluster.withNames(`${capitalized(message)}.`) : `${inWords(outcome)}: ${cluster.withNames(message)}`;
+    notify(button, TONES[outcome] ?? 'bad', text);
   } catch (failure) {
     notify(button, 'bad', explain(failure, cluster.actionRoute));
   }

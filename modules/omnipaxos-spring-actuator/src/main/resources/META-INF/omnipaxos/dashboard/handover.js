@@ -6,14 +6,15 @@ const CONSEQUENCE = 'Running leader-only work is drained first. Jobs without a n
 
 const reachesLeader = cluster => cluster.responders.includes(cluster.leader?.pid);
 
-/** "Resign" for the leader, and "Make leader" for a node that could follow it. */
+/** "Resign" for the leader, and "Make leader" for a node that could follow it. `from` makes sure that a later leader is not deposed instead. */
 export function handoverButton({ pid, reachable }, context) {
   const { cluster } = context;
   const name = cluster.nameOf(pid);
-  const action = pid === cluster.leader?.pid
-    ? { label: 'Resign', question: `Let ${name} resign as the leader?`, fields: { action: 'resign' } }
-    : reachable && { label: 'Make leader', question: `Make ${name} the leader?`, fields: { action: 'transfer', to: pid } };
-  return action && reachesLeader(cluster) && actionButton({ ...action, target: name, done: 'The leader has handed over.', consequence: CONSEQUENCE }, context);
+  const from = cluster.leader?.pid;
+  const action = pid === from
+    ? { label: 'Resign', question: `Let ${name} resign as the leader?`, fields: { action: 'resign', from } }
+    : reachable && { label: 'Make leader', question: `Make ${name} the leader?`, fields: { action: 'transfer', from, to: pid } };
+  return action && reachesLeader(cluster) && actionButton({ ...action, target: name, consequence: CONSEQUENCE }, context);
 }
 
 /** A link to the leader's own page, unless requests reach the leader already. */

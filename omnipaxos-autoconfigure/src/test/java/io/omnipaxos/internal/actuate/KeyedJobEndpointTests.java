@@ -186,7 +186,7 @@ class KeyedJobEndpointTests {
     }
 
     private void worksOverJmx() throws Exception {
-        jmx("act", "resume-job", null, null, null, null, null, null, "export", null, " a ", null, null, null);
+        jmx("act", "resume-job", null, null, null, null, null, null, "export", null, " a ", null, null, null, null);
 
         assertThat(jmx("describeSection", "job", "export", " a ", null, null, null, null, null, null, null)
                         .toString())

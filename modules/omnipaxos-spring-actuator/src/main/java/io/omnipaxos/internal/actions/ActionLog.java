@@ -28,7 +28,8 @@ record ActionLog(@Nullable Principal user, String receiver, Map<String, ?> field
     private static final int MAX_FIELDS = 20;
 
     /** Written first, so that a client cannot push them out of the line with other fields. */
-    private static final Set<String> TARGETS = Set.of("action", "id", "job", "key", "name", "time", "to", "token");
+    private static final Set<String> TARGETS =
+            Set.of("action", "from", "id", "job", "key", "name", "time", "to", "token");
 
     private static final int MAX_LENGTH = 600;
 

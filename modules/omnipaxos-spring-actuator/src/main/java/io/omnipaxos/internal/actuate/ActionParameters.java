@@ -15,6 +15,7 @@ import org.springframework.util.StringUtils;
 /**
  * Reads the parameters of actions, which come as text, and says of what is wrong what to write instead.
  *
+ * @param from the node that must lead for a resignation or a transfer
  * @param to the successor of a transfer
  * @param nodes the pids of all next members, separated by commas
  * @param urls base URLs by pid, as in {@code 4=http://10.0.0.4:8080}, separated by commas
@@ -23,6 +24,7 @@ import org.springframework.util.StringUtils;
  * @param configurationId of the configuration that is to be changed
  */
 record ActionParameters(
+        @Nullable String from,
         @Nullable String to,
         @Nullable String nodes,
         @Nullable String urls,
@@ -33,6 +35,12 @@ record ActionParameters(
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,17}");
     private static final Pattern SIZE = Pattern.compile("[1-9][0-9]{0,4}");
     private static final String SEPARATORS = ", \t\r\n";
+
+    /** Returns null if the action applies to any leader. An empty value is refused, because it usually comes from an unset variable. */
+    @Nullable
+    Long expectedLeader() throws ActionRefusedException {
+        return from == null ? null : number("from", from, "write the pid of the node that must lead, or omit it");
+    }
 
     long successor() throws ActionRefusedException {
         return number("to", to, "write the pid of the node that should lead, as in {\"action\":\"transfer\",\"to\":2}");

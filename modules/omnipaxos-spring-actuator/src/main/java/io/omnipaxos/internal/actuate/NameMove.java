@@ -17,12 +17,16 @@ record NameMove(long pid, Leaderships leaderships, AdvertisedUrls urls, String n
 
     private static final int LISTED_NAMES = 20;
 
-    /** @param successor null for any other candidate */
-    CompletableFuture<ActionDescription> begin(String action, @Nullable Long successor) throws ActionRefusedException {
+    /**
+     * @param from the node that must hold the name, or null for any
+     * @param successor null for any other candidate
+     */
+    CompletableFuture<ActionDescription> begin(String action, @Nullable Long from, @Nullable Long successor)
+            throws ActionRefusedException {
         List<Long> others = status().candidates().stream()
                 .filter(candidate -> candidate != pid)
                 .toList();
-        Leadership leadership = requireHeld();
+        Leadership leadership = requireHeld(from);
         if (others.isEmpty()) {
             throw new ActionRefusedException(409, "no other node is a candidate for " + shown());
         }
@@ -53,17 +57,22 @@ record NameMove(long pid, Leaderships leaderships, AdvertisedUrls urls, String n
                                         .toList()));
     }
 
-    private Leadership requireHeld() throws ActionRefusedException {
+    private Leadership requireHeld(@Nullable Long from) throws ActionRefusedException {
         Leadership held = leaderships
                 .find(name)
                 .filter(named -> LeadershipView.of(named).admitsWork())
                 .orElse(null);
-        if (held != null) {
+        if (held != null && (from == null || from == pid)) {
             return held;
         }
         Leader holder = leaderships.leader(name).orElse(null);
         if (holder == null) {
             throw new ActionRefusedException(503, "no holder of " + shown() + " is known; try again later");
+        }
+        if (from != null && from != holder.pid()) {
+            throw new ActionRefusedException(
+                    409,
+                    "node " + holder.pid() + " holds " + shown() + " now, not node " + from + "; nothing was changed");
         }
         LeaderDescription described = LeaderDescription.of(holder, urls);
         String at = described == null || described.url() == null ? "" : " at " + described.url();

@@ -20,10 +20,10 @@ import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -36,6 +36,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 final class NodeActions {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeActions.class);
+
+    private static final Executor SOON = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final Supplier<Optional<NodeStatus>> status;
     private final Leadership leadership;
@@ -67,6 +69,10 @@ final class NodeActions {
 
     /** An action that has begun. */
     private record Begun(CompletableFuture<ActionDescription> result, String goesOn) {}
+
+    static boolean isHandover(@Nullable String action) {
+        return "resign".equals(action) || "transfer".equals(action);
+    }
 
     WebEndpointResponse<ActionDescription> act(@Nullable String action, ActionParameters parameters) {
         return perform(action, () -> begin(action, parameters));
@@ -104,16 +110,16 @@ final class NodeActions {
     WebEndpointResponse<ActionDescription> actOnName(
             @Nullable String action, ActionParameters parameters, String name, @Nullable Leaderships leaderships) {
         return perform(action, () -> {
-            if (leaderships == null
-                    || action == null
-                    || !List.of("resign", "transfer").contains(action)) {
+            if (leaderships == null || action == null || !isHandover(action)) {
                 throw new ActionRefusedException(
                         400,
                         "name applies only to resign and transfer, as in {\"action\":\"resign\",\"name\":\"invoices\"}");
             }
             Long successor = action.equals("transfer") ? parameters.successor() : null;
             NameMove move = new NameMove(requireStarted().pid(), leaderships, urls, name.strip());
-            return new Begun(move.begin(action, successor), "running work ends first, then the name is released");
+            return new Begun(
+                    move.begin(action, parameters.expectedLeader(), successor),
+                    "running work ends first, then the name is released");
         });
     }
 
@@ -147,15 +153,19 @@ final class NodeActions {
         try {
             return finish(String.valueOf(action), beginning.begin());
         } catch (ActionRefusedException refused) {
-            String asked = action == null ? null : ActionParameters.shortened(action);
-            return response(refused.status(), ActionDescription.refused(asked, words(refused), refused.leader()));
+            return refused(action, refused);
         }
+    }
+
+    static WebEndpointResponse<ActionDescription> refused(@Nullable String action, ActionRefusedException refused) {
+        String asked = action == null ? null : ActionParameters.shortened(action);
+        return response(refused.status(), ActionDescription.refused(asked, words(refused), refused.leader()));
     }
 
     private Begun begin(@Nullable String action, ActionParameters parameters) throws ActionRefusedException {
         return switch (action == null ? "" : action) {
-            case "resign" -> resign();
-            case "transfer" -> transfer(parameters.successor());
+            case "resign" -> resign(parameters.expectedLeader());
+            case "transfer" -> transfer(parameters.expectedLeader(), parameters.successor());
             case "raise-feature-level" -> reportFeatureLevel();
             case "reconfigure" -> reconfigure(parameters);
             case "snapshot" -> snapshot();
@@ -175,17 +185,19 @@ final class NodeActions {
                 + " {\"action\":\"forget-run-once\",\"id\":\"seed-1.4\"}, or {\"action\":\"snapshot\"}";
     }
 
-    private Begun resign() throws ActionRefusedException {
-        NodeStatus node = requireLeaderOrLimitDrain();
+    private Begun resign(@Nullable Long from) throws ActionRefusedException {
+        NodeStatus node = requireLeaderOrLimitDrain(from);
         return new Begun(
                 leadership
                         .resign()
-                        .thenApply(givenUp -> handedOver("resign", givenUp, "node " + node.pid() + " no longer leads")),
+                        .thenApply(givenUp -> givenUp
+                                ? ActionDescription.done("resign", "node " + node.pid() + " no longer leads")
+                                : notHandedOver("resign")),
                 "running work ends first, then leadership is given up");
     }
 
-    private Begun transfer(long successor) throws ActionRefusedException {
-        NodeStatus node = requireLeaderOrLimitDrain();
+    private Begun transfer(@Nullable Long from, long successor) throws ActionRefusedException {
+        NodeStatus node = requireLeaderOrLimitDrain(from);
         if (successor == node.pid()) {
             throw new ActionRefusedException(
                     409, "node " + successor + " is this node, which leads already; name another one");
@@ -193,22 +205,34 @@ final class NodeActions {
         return new Begun(
                 leadership
                         .transferTo(successor)
-                        .thenApply(givenUp -> handedOver(
-                                "transfer",
-                                givenUp,
-                                "node " + node.pid() + " no longer leads, and node " + successor
-                                        + " was asked to take over")),
+                        .thenCompose(givenUp -> givenUp
+                                ? takeover(successor, System.nanoTime() + patience.toNanos())
+                                : CompletableFuture.completedFuture(notHandedOver("transfer"))),
                 "running work ends first, then node " + successor + " is asked to take over");
     }
 
-    private static ActionDescription handedOver(String action, boolean givenUp, String done) {
-        return givenUp
-                ? ActionDescription.done(action, done)
-                : ActionDescription.refused(
-                        action,
-                        "leadership was not handed over: this node had lost it meanwhile, or no other node could"
-                                + " take over; see its log",
-                        null);
+    /** Waits for the next leader. The successor is only asked to take over, and another node is elected if it has just failed. */
+    private CompletableFuture<ActionDescription> takeover(long successor, long deadline) {
+        Leader next = leadership.leader().orElse(null);
+        if (next != null) {
+            String leads = "node " + next.pid() + " leads now";
+            return CompletableFuture.completedFuture(
+                    next.pid() == successor
+                            ? ActionDescription.done("transfer", leads)
+                            : ActionDescription.failed(
+                                    "transfer", "node " + successor + " did not take over; " + leads));
+        }
+        return System.nanoTime() - deadline < 0
+                ? CompletableFuture.runAsync(() -> {}, SOON).thenCompose(later -> takeover(successor, deadline))
+                : CompletableFuture.completedFuture(ActionDescription.continues("transfer", "no leader is known yet"));
+    }
+
+    private static ActionDescription notHandedOver(String action) {
+        return ActionDescription.refused(
+                action,
+                "leadership was not handed over: this node had lost it meanwhile, or no other node could"
+                        + " take over; see its log",
+                null);
     }
 
     private Begun reportFeatureLevel() throws ActionRefusedException {
@@ -221,7 +245,7 @@ final class NodeActions {
 
     private Begun reconfigure(ActionParameters parameters) throws ActionRefusedException {
         var request = parameters.reconfiguration();
-        requireLeader();
+        requireLeader(null);
         return new Begun(
                 reconfiguration.reconfigure(request).thenApply(NodeActions::reconfigured),
                 "new members are brought up to date first; GET shows the configuration in force");
@@ -255,26 +279,34 @@ final class NodeActions {
     }
 
     /** A leader that is already draining refuses, but the request starts its drain timeout. */
-    private NodeStatus requireLeaderOrLimitDrain() throws ActionRefusedException {
+    private NodeStatus requireLeaderOrLimitDrain(@Nullable Long from) throws ActionRefusedException {
         try {
-            return requireLeader();
+            return requireLeader(from);
         } catch (ActionRefusedException refused) {
-            if (LeadershipView.of(leadership).isDraining()) {
+            if ((from == null || from == requireStarted().pid())
+                    && LeadershipView.of(leadership).isDraining()) {
                 CompletableFuture<Boolean> unused = leadership.resign();
             }
             throw refused;
         }
     }
 
-    private NodeStatus requireLeader() throws ActionRefusedException {
+    /** @param from the node that must lead, or null for any */
+    private NodeStatus requireLeader(@Nullable Long from) throws ActionRefusedException {
         NodeStatus node = requireStarted();
-        if (LeadershipView.of(leadership).admitsWork()) {
+        if ((from == null || from == node.pid())
+                && LeadershipView.of(leadership).admitsWork()) {
             return node;
         }
         Leader leader = leadership.leader().orElse(null);
         if (leader == null) {
             throw new ActionRefusedException(
                     503, "node " + node.pid() + " does not lead, and no leader is known; try again later");
+        }
+        if (from != null && from != leader.pid()) {
+            // Without the leader's address, because repeating the request there would not help.
+            throw new ActionRefusedException(
+                    409, "node " + leader.pid() + " leads now, not node " + from + "; nothing was changed");
         }
         LeaderDescription described = LeaderDescription.of(leader, urls);
         String at = described == null || described.url() == null ? "" : " at " + described.url();

@@ -162,6 +162,7 @@ public final class OmniPaxosEndpoint {
      * @param token the token that this lock must have; any if it is left out
      * @param time the scheduled time to rerun, or the latest start of the runs to cancel, in ISO 8601 with an offset
      * @param id the id of run-once work to forget, or of the cause whose keys to rerun
+     * @param from the node that must lead for a resignation or a transfer; any if it is left out
      */
     @WriteOperation
     public WebEndpointResponse<ActionDescription> act(
@@ -177,7 +178,12 @@ public final class OmniPaxosEndpoint {
             @Nullable String key,
             @Nullable String token,
             @Nullable String time,
-            @Nullable String id) {
+            @Nullable String id,
+            @Nullable String from) {
+        if (from != null && !NodeActions.isHandover(action)) {
+            return NodeActions.refused(
+                    action, new ActionRefusedException(400, "from applies only to resign and transfer"));
+        }
         if (RerunKeysAction.ACTION.equals(action)) {
             return actions.rerunKeys(jobs, job, id, key != null || time != null);
         }
@@ -189,27 +195,11 @@ public final class OmniPaxosEndpoint {
         if (hasJobFields && (token == null || LockAction.isRelease(action))) {
             return actions.actOnJob(action, job, key, time, jobs, coordinator);
         }
-        return LockAction.concerns(action, key, token)
-                ? actions.actOnLock(action, key, token, coordinator, directory)
-                : act(action, to, nodes, urls, readQuorumSize, writeQuorumSize, configurationId, job, name);
-    }
-
-    /** Performs any action that does not concern a lock. */
-    public WebEndpointResponse<ActionDescription> act(
-            @Nullable String action,
-            @Nullable String to,
-            @Nullable String nodes,
-            @Nullable String urls,
-            @Nullable String readQuorumSize,
-            @Nullable String writeQuorumSize,
-            @Nullable String configurationId,
-            @Nullable String job,
-            @Nullable String name) {
-        if (JobActions.concerns(action, job)) {
-            return actions.actOnJob(action, job, null, null, jobs, coordinator);
+        if (LockAction.concerns(action, key, token)) {
+            return actions.actOnLock(action, key, token, coordinator, directory);
         }
         ActionParameters parameters =
-                new ActionParameters(to, nodes, urls, readQuorumSize, writeQuorumSize, configurationId);
+                new ActionParameters(from, to, nodes, urls, readQuorumSize, writeQuorumSize, configurationId);
         return name == null
                 ? actions.act(action, parameters)
                 : actions.actOnName(action, parameters, name, coordinator == null ? null : coordinator.leaderships());

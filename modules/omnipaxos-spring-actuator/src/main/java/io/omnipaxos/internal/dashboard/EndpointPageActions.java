@@ -79,7 +79,8 @@ public class EndpointPageActions implements PageActions, SmartInitializingSingle
                 fields.get("key"),
                 fields.get("token"),
                 fields.get("time"),
-                fields.get("id"));
+                fields.get("id"),
+                fields.get("from"));
         return ResponseEntity.status(response.getStatus()).body(response.getBody());
     }
 }

@@ -8,6 +8,7 @@ import static org.mockito.Mockito.mock;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.internal.node.LifeCycles;
 import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.node.ReconfigurationException;
 import io.omnipaxos.node.SnapshotException;
@@ -24,9 +25,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /** Actions that take longer than a request may, or end in a way of their own. */
 class NodeActionsTests {
 
-    private static final ActionParameters NONE = new ActionParameters(null, null, null, null, null, null);
-    private static final ActionParameters TO_2 = new ActionParameters("2", null, null, null, null, null);
-    private static final ActionParameters ONE_AND_2 = new ActionParameters(null, "1,2", null, null, null, null);
+    private static final ActionParameters NONE = new ActionParameters(null, null, null, null, null, null, null);
+    private static final ActionParameters TO_2 = new ActionParameters(null, "2", null, null, null, null, null);
+    private static final ActionParameters ONE_AND_2 = new ActionParameters(null, null, "1,2", null, null, null, null);
 
     private final FakeLeadership leadership = new FakeLeadership().lead(42);
     private final OmniPaxosNode running = mock(OmniPaxosNode.class);
@@ -63,6 +64,54 @@ class NodeActionsTests {
         assertRefused(act("resign", NONE), 503, "node 1 does not lead");
         assertRefused(act("transfer", TO_2), 503, "node 1 does not lead");
         assertThat(leadership.resignations).hasValue(2);
+    }
+
+    @Test
+    void deposeOnlyTheExpectedLeader() {
+        leadership.handsOver(CompletableFuture.completedFuture(true));
+
+        assertRefused(act("resign", from("3")), 409, "node 1 leads now, not node 3");
+        assertRefused(act("transfer", from("3")), 409, "node 1 leads now, not node 3");
+        assertRefused(act("resign", from("")), 400, "from is missing");
+        assertThat(leadership.resignations).hasValue(0);
+
+        assertThat(act("resign", from("1")).getStatus()).isEqualTo(200);
+    }
+
+    @Test
+    void referToTheLeaderOnlyIfItIsTheExpectedOne() {
+        leadership.follow(3);
+
+        assertThat(act("resign", from("3")).getBody().leader().pid()).isEqualTo(3);
+        assertThat(act("resign", from("1")).getBody())
+                .isEqualTo(
+                        ActionDescription.refused("resign", "node 3 leads now, not node 1; nothing was changed", null));
+    }
+
+    @Test
+    void doNotLimitTheDrainOfAnotherLeaderThanTheExpectedOne() {
+        leadership.drain();
+
+        assertRefused(act("resign", from("3")), 503, "node 1 does not lead");
+        assertThat(leadership.resignations).hasValue(0);
+    }
+
+    @Test
+    void sayWhoLeadsAfterATransfer() {
+        assertThat(transferWithNextLeader(2).getBody())
+                .isEqualTo(ActionDescription.done("transfer", "node 2 leads now"));
+        assertRefused(transferWithNextLeader(3), 409, "node 2 did not take over; node 3 leads now");
+    }
+
+    @Test
+    void continueWhileNoNodeLeadsAfterATransfer() {
+        Leadership handingOver = handingOver();
+        given(handingOver.leader()).willReturn(Optional.empty());
+
+        assertThat(actions(handingOver, Duration.ofMillis(1))
+                        .act("transfer", TO_2)
+                        .getStatus())
+                .isEqualTo(202);
     }
 
     @Test
@@ -128,17 +177,38 @@ class NodeActionsTests {
         assertThat(response.getBody().outcome()).isIn("REFUSED", "FAILED");
     }
 
+    private static ActionParameters from(String leader) {
+        return new ActionParameters(leader, "2", null, null, null, null, null);
+    }
+
+    /** No leader is known at first. */
+    private WebEndpointResponse<ActionDescription> transferWithNextLeader(long pid) {
+        Leadership handingOver = handingOver();
+        given(handingOver.leader()).willReturn(Optional.empty()).willReturn(Optional.of(FakeLeadership.leader(pid)));
+        return actions(handingOver, Duration.ofMinutes(1)).act("transfer", TO_2);
+    }
+
+    private static Leadership handingOver() {
+        Leadership handingOver = mock();
+        given(handingOver.isLeader()).willReturn(true);
+        given(handingOver.transferTo(2)).willReturn(CompletableFuture.completedFuture(true));
+        return handingOver;
+    }
+
     private WebEndpointResponse<ActionDescription> act(String action, ActionParameters parameters) {
+        return actions(leadership, Duration.ofMillis(1)).act(action, parameters);
+    }
+
+    private NodeActions actions(Leadership of, Duration patience) {
         given(running.status()).willReturn(TestStatus.leading());
         given(running.reconfigure(any())).willReturn(reconfigured);
         RestartableNode node = LifeCycles.standing(running);
         return new NodeActions(
-                        node::status,
-                        leadership,
-                        new ClusterReconfiguration(() -> running, pid -> URI.create("http://node-" + pid)),
-                        node::snapshot,
-                        pid -> null,
-                        Duration.ofMillis(1))
-                .act(action, parameters);
+                node::status,
+                of,
+                new ClusterReconfiguration(() -> running, pid -> URI.create("http://node-" + pid)),
+                node::snapshot,
+                pid -> null,
+                patience);
     }
 }

@@ -105,6 +105,21 @@ class NamesClusterTests {
     }
 
     @Test
+    void theEndpointMovesTheNameOnlyFromTheExpectedHolder() throws Exception {
+        long holder = cluster.awaitLeader("invoices");
+        long other = 5 - holder;
+        await().until(() -> name(holder).path("candidates").size() == 2);
+        String resign = "{\"action\":\"resign\",\"name\":\"invoices\",\"from\":%d}";
+
+        assertThat(post(holder, resign.formatted(other)).body())
+                .contains("REFUSED", "node " + holder + " holds 'invoices' now, not node " + other);
+        assertThat(cluster.leader("invoices")).hasValue(holder);
+
+        assertThat(post(holder, resign.formatted(holder)).statusCode()).isEqualTo(200);
+        assertThat(cluster.awaitLeader("invoices")).isEqualTo(other);
+    }
+
+    @Test
     void aGracefulShutdownMovesTheName() throws Exception {
         long holder = cluster.awaitLeader("invoices");
 
@@ -135,6 +150,10 @@ class NamesClusterTests {
     private static HttpResponse<String> act(long pid, String action, String name, Long to) throws Exception {
         String body =
                 "{\"action\":\"%s\",\"name\":\"%s\"%s}".formatted(action, name, to == null ? "" : ",\"to\":" + to);
+        return post(pid, body);
+    }
+
+    private static HttpResponse<String> post(long pid, String body) throws Exception {
         return send(request(pid, "/actuator/omnipaxos")
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(body)));
