@@ -149,7 +149,6 @@ class FailedKeysTests {
     void pausedAndRemovedKeysAreNotRerun() {
         Node node = failing(3, key -> "down");
         node.jobs.pause(JOB + "/t0").join();
-        node.jobs.pause(JOB).join();
         keys.table.remove("t1");
         keys.pass("10s");
 
@@ -157,6 +156,17 @@ class FailedKeysTests {
         keys.pass("2s");
 
         assertThat(keys.started).extracting(Started::key).containsExactly("t2");
+    }
+
+    @Test
+    void theKeysOfAPausedJobAreNotRerun() {
+        Node node = failing(3, key -> "down");
+        node.jobs.pause(JOB).join();
+
+        assertThat(node.jobs.rerunKeys(JOB).join()).isEqualTo(new KeyReruns(0, 3));
+        keys.pass("2s");
+
+        assertThat(keys.started).isEmpty();
     }
 
     @Test

@@ -65,7 +65,8 @@ public final class BulkReruns {
                     FailedKey failed = report.failed(key);
                     if (failed != null && (cause == null || failed.hasCause(cause))) {
                         found++;
-                        if (failed.isRerunnable()) {
+                        if (failed.isRerunnable()
+                                && !environment.records().record(job).paused()) {
                             batch.add(environment.append(
                                     KeyNames.jobName(job, key), new JobCommand.RequestRerun(failed.time())));
                         }
