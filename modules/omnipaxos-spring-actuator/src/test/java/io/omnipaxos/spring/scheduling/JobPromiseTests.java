@@ -448,27 +448,27 @@ class JobPromiseTests {
     }
 
     @Test
-    void aFailureNamesItsNodeAndHowToMoveTheJob(CapturedOutput output) {
+    void aFailureNamesItsNode(CapturedOutput output) {
         JobScenario scenario = new JobScenario().start(SHORT_CRON);
 
         scenario.leader.work = JobPromiseTests::fail;
         scenario.cluster.pass("30s");
 
-        String[] expected = {"failed on node " + scenario.leader.pid, "omnipaxos.step-aside.enabled=true"};
+        String expected = "failed on node " + scenario.leader.pid;
         assertThat(scenario.follower.jobs.find(JOB).orElseThrow().problem().message())
-                .contains(expected);
+                .contains(expected)
+                .doesNotContain("step-aside");
         assertThat(output).contains(expected);
     }
 
     @Test
-    void aHungRunNamesItsNodeAndHowToMoveTheJob() {
+    void aHungRunNamesItsNode() {
         JobScenario scenario = new JobScenario().start(SHORT_PERIOD);
 
         scenario.leader.work = scenario::hang;
         scenario.cluster.pass("30s");
 
-        assertThat(scenario.problems.get(scenario.leader).message())
-                .contains("its run on node " + scenario.leader.pid, "omnipaxos.step-aside.enabled=true");
+        assertThat(scenario.problems.get(scenario.leader).message()).contains("its run on node " + scenario.leader.pid);
     }
 
     @Test

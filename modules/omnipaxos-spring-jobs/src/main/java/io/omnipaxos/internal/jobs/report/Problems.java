@@ -3,9 +3,9 @@ package io.omnipaxos.internal.jobs.report;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.jobs.engine.Assessment;
 import io.omnipaxos.internal.jobs.engine.ExternalLock;
-import io.omnipaxos.internal.jobs.keys.KeyedLog;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.KeyText;
+import io.omnipaxos.internal.jobs.runtime.RunError;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobProblem.Reason;
@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Words each problem with its fix. A keyed job has options where a method has attributes. */
 final class Problems {
@@ -22,14 +21,11 @@ final class Problems {
             "stop all replicas of the one without data to keep, and give it its own omnipaxos.cluster-id and spring.application.name:"
                     + " it starts with empty maps and job records, and repeats its run-once work";
 
-    /** What a node with an exhausted pool causes: runs fail, or wait and hold the threads of others. */
-    private static final Set<Reason> OF_SICK_NODE = Set.of(
-            Reason.FAILED,
-            Reason.TIMED_OUT,
-            Reason.STILL_RUNNING,
-            Reason.SCHEDULER_BUSY,
-            Reason.ABANDONED_RUNS,
-            Reason.KEYS_NOT_LISTED);
+    /** HikariCP's message. It is the root cause only if the pool is exhausted, and has a cause if the database is unreachable. */
+    private static final String POOL_TIMEOUT = "Connection is not available, request timed out";
+
+    private static final String STEP_ASIDE =
+            ". To move jobs off a node whose pool is exhausted, set omnipaxos.step-aside.enabled=true";
 
     /** Decides which advice applies to a job. */
     enum Kind {
@@ -95,10 +91,11 @@ final class Problems {
         return text(reason, kind, node, "");
     }
 
-    /** The detail is the actual error, so it precedes the advice for a cause that is only possible. */
-    private static String text(Reason reason, Kind kind, String node, String detail) {
-        String text = wording(reason, kind, node) + (detail.isEmpty() ? "" : ". " + detail);
-        return kind != Kind.OTHER && OF_SICK_NODE.contains(reason) ? text + ". " + KeyedLog.STEP_ASIDE : text;
+    /** The detail comes last, because nothing marks the end of an exception's text. */
+    static String text(Reason reason, Kind kind, String node, String detail) {
+        boolean mayStepAside =
+                kind != Kind.OTHER && RunError.parse(detail).rootCause().contains(POOL_TIMEOUT);
+        return wording(reason, kind, node) + (mayStepAside ? STEP_ASIDE : "") + (detail.isEmpty() ? "" : ". " + detail);
     }
 
     private static String wording(Reason reason, Kind kind, String node) {
