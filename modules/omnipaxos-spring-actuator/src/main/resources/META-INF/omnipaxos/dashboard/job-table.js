@@ -2,7 +2,7 @@
 import { actionButton, actionColumn } from './actions.js';
 import { h } from './dom.js';
 import { suggestedAction } from './job-actions.js';
-import { causeOf, keyCounts, scheduleOf, stateOf, waitOf } from './job-text.js';
+import { causeOf, dueOf, keyCounts, scheduleOf, stateOf, waitOf } from './job-text.js';
 import { legend, smallTimeline } from './job-timeline.js';
 import { badge, choice, labelOf, nodeLabel, panel, when } from './parts.js';
 import { briefText } from './problem-text.js';
@@ -25,8 +25,9 @@ function noteOf(job, cluster) {
 }
 
 function statusOf(job, cluster) {
-  const note = noteOf(job, cluster) || null;
-  return [badge(stateOf(job, cluster)), h('small.note', { title: note }, note)];
+  const state = stateOf(job, cluster);
+  const note = state === 'NO_LEADER' ? 'Waiting for a leader' : noteOf(job, cluster) || null;
+  return [badge(state), h('small.note', { title: note }, note)];
 }
 
 function columns(noun, context) {
@@ -36,7 +37,7 @@ function columns(noun, context) {
     { title: 'Status', kind: 'status', cell: job => statusOf(job, cluster) },
     { title: 'Recent runs', kind: 'runs', cell: job => smallTimeline(job, cluster) },
     { title: 'Last run', kind: 'last', cell: ({ lastRun: run }) => (run ? [relative(run.startedAt, cluster.now), h('small', nodeLabel(run.node, cluster))] : '–') },
-    { title: 'Next run', kind: 'next', cell: job => when(job.nextRun, cluster.now) },
+    { title: 'Next run', kind: 'next', cell: job => when(job.nextRun, cluster.now, dueOf) },
     actionColumn(context, job => actionButton(suggestedAction(job, cluster.now), context)),
   ];
 }

@@ -1,5 +1,5 @@
 /** Jobs and their runs in words. */
-import { count, millis, moment, span } from './text.js';
+import { count, millis, moment, relative, span } from './text.js';
 
 const PASSED = {
   NO_LEADER: 'No node could start the job in time',
@@ -25,8 +25,18 @@ export function titleOf({ job, key }) {
 /** Every node tries an adopted ShedLock method, whichever holds its name. */
 export const isAdopted = job => Boolean(job.leadership?.startsWith('shedlock:'));
 
-/** Of a job without a record, other nodes know only that it has a holder. */
+/** The node reports a missing leader as a job's problem only after a minute, so that a failover raises no alert. */
+const lacksLeader = (job, cluster) => !cluster.leader || (job.leadership && !job.holder && !isAdopted(job));
+
+/** The node's state, made more precise. Of a job without a record, other nodes know only that it has a holder. */
 export function stateOf(job, cluster) {
+  const isUnlisted = job.state === 'INVALID' && job.keys?.invalid === 0;
+  if ((isUnlisted || ['OK', 'RUNNING'].includes(job.state)) && lacksLeader(job, cluster)) {
+    return 'NO_LEADER';
+  }
+  if (isUnlisted) {
+    return 'KEYS_NOT_LISTED';
+  }
   return job.state === 'OK' && !job.recorded && !job.keys && !job.lastRun && (isAdopted(job) || job.holder?.pid !== cluster.node.pid) ? 'UNRECORDED' : job.state;
 }
 
@@ -35,6 +45,11 @@ export function scheduleOf(job) {
   return job.keys ? count(job.keys.total, 'key') : job.schedules.map(schedule => schedule
     .replace(/^fixedRate (PT\S+)/, (_, rate) => `every ${period(rate)}`)
     .replace(/^fixedDelay (PT\S+)/, (_, delay) => `${period(delay)} after each run`)).join('; ');
+}
+
+/** The distance of a next run from now. One that has not started lies in the past. */
+export function dueOf(time, now) {
+  return relative(time, now).replace(/.* ago$/, 'due $&');
 }
 
 /** Such as "2 failed, 1 paused". */

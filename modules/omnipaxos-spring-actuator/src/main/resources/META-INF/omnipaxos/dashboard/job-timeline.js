@@ -4,9 +4,7 @@ import { handoverOf, isAdopted, reasonOf, timesOf } from './job-text.js';
 import { drawLane, drawScale, seriesOf } from './lanes.js';
 import { inWords, millis, moment, roughly } from './text.js';
 
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
-const RANGES = [[1000, [10, 30]], [MINUTE, [1, 2, 3, 5, 10, 15, 30]], [HOUR, [1, 2, 3, 6, 12]], [DAY, [1, 3, 7, 14, 30, 90, 365]]]
-  .flatMap(([unit, steps]) => steps.map(step => step * unit));
+const [SECOND, MINUTE] = [1000, 60_000];
 /** A record keeps this many consecutive runs. Older failures would stretch the lane over a time whose other runs are unknown. */
 const CONSECUTIVE_RUNS = 10;
 const KINDS = { SUCCEEDED: null, RUNNING: 'running', SKIPPED: 'skipped' };
@@ -52,11 +50,20 @@ function gapsOf(job, series) {
   }))];
 }
 
+/** Since when all runs are known. A lane that began earlier would look empty where the job has run. Of several keys, the busiest decides. */
+function knownSince({ runs, passed }) {
+  if (runs.length === 0) {
+    return Date.parse(passed[0].last);
+  }
+  const limits = [...Map.groupBy(runs, run => run.key).values()].flatMap(ofKey => ofKey[CONSECUTIVE_RUNS - 1] ?? []);
+  return Math.max(...[runs.at(-1), ...limits].map(run => Date.parse(run.startedAt)));
+}
+
 function laneOf(job, cluster) {
   const { now } = cluster;
   const ticks = ticksOf(job.keys ? job.runs : job.runs.slice(0, CONSECUTIVE_RUNS), cluster);
-  const oldest = Math.min(now, ...ticks.map(tick => tick.at), ...job.passed.slice(0, 1).map(passed => Date.parse(passed.last)));
-  const range = RANGES.find(each => 0.97 * each >= now - oldest) ?? now - oldest;
+  // The margin keeps the first mark inside the lane.
+  const range = Math.max(SECOND, (now - knownSince(job)) / 0.97);
   const series = barsOf(job, ticks, cluster);
   const { parts, description } = drawLane({ start: now - range, now, series, gaps: gapsOf(job, series), ticks });
   return { range, lane: h('div.lane', { role: 'img', 'aria-label': description }, parts) };

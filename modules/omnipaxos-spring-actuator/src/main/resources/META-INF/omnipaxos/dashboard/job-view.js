@@ -5,7 +5,7 @@ import { cancel, pauseOrResume, rerunKeys, rerunLast, runNow } from './job-actio
 import { jobCauses } from './job-causes.js';
 import { jobHistory, originOf } from './job-history.js';
 import { jobTable } from './job-table.js';
-import { causeOf, isAdopted, keyCounts, scheduleOf, stateOf, titleOf, waitOf } from './job-text.js';
+import { causeOf, dueOf, isAdopted, keyCounts, scheduleOf, stateOf, titleOf, waitOf } from './job-text.js';
 import { largeTimeline, legend } from './job-timeline.js';
 import { badge, facts, nodeLabel, panel } from './parts.js';
 import { fullText } from './problem-text.js';
@@ -65,7 +65,7 @@ function jobFacts({ summary: job, nextTimes: [next, ...later], totals }, cluster
     ['Schedule', [scheduleOf(job) || '–', !job.declared && h('small', 'The responding node does not declare this job')]],
     ['Runs on', isAdopted(job) ? 'The node that gets its ShedLock lock' : [job.holder ? nodeLabel(job.holder, cluster) : 'No node', h('small', holder)]],
     ['Next times', [
-      next ? `${moment(next)} (${relative(next, cluster.now)})` : job.paused ? 'None while paused' : '–',
+      next ? `${moment(next)} (${dueOf(next, cluster.now)})` : job.paused ? 'None while paused' : '–',
       h('small', job.runRequested && 'An extra run is requested. ', later.length > 0 && `then ${later.map(time => moment(time).replaceAll(' ', '\u00a0')).join(' · ')}`)]],
     job.recorded && ['Totals', [`${totals.started.toLocaleString()} started`,
       h('small', ['interrupted', 'missed', 'skipped'].map(each => `${totals[each].toLocaleString()} ${each}`).join(', '))]],
@@ -76,7 +76,7 @@ function keyedFacts({ summary: { keys, nextRun } }, cluster) {
   return facts([
     ['Keys', [keys.total.toLocaleString(), h('small', keyCounts(keys))]],
     ['Keys last listed', [keys.listedAt ? relative(keys.listedAt, cluster.now) : 'Not yet', keys.listingError && h('small.cause', keys.listingError)]],
-    ['Next run', nextRun ? `${moment(nextRun)} (${relative(nextRun, cluster.now)})` : '–'],
+    ['Next run', nextRun ? `${moment(nextRun)} (${dueOf(nextRun, cluster.now)})` : '–'],
   ]);
 }
 

@@ -5,7 +5,7 @@ import { inWords, moment, relative } from './text.js';
 
 /** Each tone has a symbol as well as a colour. */
 const TONES = {
-  bad: ['FAILED', 'HUNG', 'OVERDUE', 'INVALID', 'TIMED_OUT', 'INTERRUPTED', 'VACANT', 'UNREACHABLE', 'RESTARTING'],
+  bad: ['FAILED', 'HUNG', 'OVERDUE', 'INVALID', 'TIMED_OUT', 'INTERRUPTED', 'VACANT', 'UNREACHABLE', 'RESTARTING', 'NO_LEADER', 'KEYS_NOT_LISTED'],
   warn: ['MISSED', 'CANCELLED', 'REVOKED', 'STUCK', 'STOPPING'],
   good: ['OK', 'SUCCEEDED', 'COMPLETED', 'REACHABLE'],
   busy: ['RUNNING', 'HELD'],
@@ -26,8 +26,8 @@ export function nodeLabel(node, cluster) {
 }
 
 /** A time, with its distance from now below it. */
-export function when(text, now) {
-  return text ? [h('time', { datetime: text, title: text }, moment(text)), h('small', relative(text, now))] : '–';
+export function when(text, now, distanceOf = relative) {
+  return text ? [h('time', { datetime: text, title: text }, moment(text)), h('small', distanceOf(text, now))] : '–';
 }
 
 export function panel(title, tools, ...content) {
