@@ -8,10 +8,15 @@ import io.omnipaxos.internal.members.PatternNames;
 import io.omnipaxos.internal.members.PeerPatternProperties;
 import io.omnipaxos.internal.node.AdvertisedUrls;
 import io.omnipaxos.internal.node.ContextServices;
+import io.omnipaxos.internal.node.NodeLifeCycle;
 import io.omnipaxos.internal.node.PeerUrls;
 import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.internal.node.StandbyRecords;
+import io.omnipaxos.internal.node.StandbyRequests;
 import io.omnipaxos.internal.validation.MisplacedProperties;
 import io.omnipaxos.spring.OmniPaxosConnectionDetails;
+import io.omnipaxos.spring.node.Standby;
+import io.omnipaxos.spring.state.ReplicatedMaps;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -22,6 +27,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
@@ -95,6 +101,30 @@ public final class OmniPaxosAutoConfiguration {
             ConfigurableListableBeanFactory beanFactory, DerivedSettings omniPaxosDerivedSettings) {
         return new ContextServices(
                 beanFactory, omniPaxosDerivedSettings.properties().featureLevel());
+    }
+
+    @Bean
+    @Lazy
+    StandbyRecords omniPaxosStandbyRecords(
+            ObjectProvider<ReplicatedMaps> omniPaxosReplicatedMaps,
+            ContextServices omniPaxosServices,
+            NodeDirectory omniPaxosNodeDirectory) {
+        return new StandbyRecords(
+                () -> omniPaxosReplicatedMaps.getObject().get(StandbyRecords.MAP),
+                SingletonSupplier.of(() -> omniPaxosServices.maps().store()),
+                omniPaxosNodeDirectory);
+    }
+
+    /** Also without a node, so that an application that injects it starts in its tests. */
+    @Bean
+    @Lazy
+    Standby omniPaxosStandby(
+            StandbyRecords omniPaxosStandbyRecords,
+            NodeDirectory omniPaxosNodeDirectory,
+            ObjectProvider<NodeLifeCycle> omniPaxosNodeLifeCycle) {
+        NodeLifeCycle lifeCycle = omniPaxosNodeLifeCycle.getIfAvailable();
+        return new StandbyRequests(
+                omniPaxosStandbyRecords, omniPaxosNodeDirectory, () -> lifeCycle == null ? null : lifeCycle.node());
     }
 
     @Bean

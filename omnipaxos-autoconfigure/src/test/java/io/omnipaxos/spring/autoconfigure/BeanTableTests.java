@@ -100,7 +100,6 @@ class BeanTableTests {
         STORAGE_IN_REDIS("omnipaxos.storage.type=redis"),
         DATABASE_MODE("omnipaxos.mode=database"),
         WITH_SYNC_HEALTH("management.health.omnipaxos-sync.enabled=true"),
-        WITH_STEP_ASIDE("omnipaxos.step-aside.enabled=true"),
         WITH_FAILBACK("omnipaxos.handover.failback-delay=1m"),
         WITH_DASHBOARD("omnipaxos.dashboard.enabled=true"),
         WITHOUT_CLIENTS_OF_SPRING(ClientHttpRequestInterceptor.class);
@@ -153,6 +152,8 @@ class BeanTableTests {
                 "OmniPaxosAutoConfiguration.omniPaxosDerivedSettings",
                 "OmniPaxosAutoConfiguration.omniPaxosNodeDirectory",
                 "OmniPaxosAutoConfiguration.omniPaxosServices",
+                "OmniPaxosAutoConfiguration.omniPaxosStandbyRecords",
+                "OmniPaxosAutoConfiguration.omniPaxosStandby",
                 "OmniPaxosAutoConfiguration.omniPaxosConnectionDetails",
                 "OmniPaxosAutoConfiguration.omniPaxosPeerUrls",
                 "OmniPaxosAutoConfiguration.omniPaxosAdvertisedUrls",
@@ -215,6 +216,7 @@ class BeanTableTests {
                 "NodeLifecycleConfiguration.omniPaxosReadmissionWait",
                 "NodeLifecycleConfiguration.omniPaxosNodeStart",
                 "NodeLifecycleConfiguration.omniPaxosNodeLiveness",
+                "NodeLifecycleConfiguration.omniPaxosStepAside",
                 "NodeLifecycleConfiguration.omniPaxosNodeCandidacy",
                 "NodeLifecycleConfiguration.omniPaxosRefreshGate",
                 "NodeLifecycleConfiguration.omniPaxosAdmissionEnd",
@@ -222,7 +224,6 @@ class BeanTableTests {
                 "TransportConfiguration.omniPaxosHttpTransportSettings",
                 "TransportConfiguration.omniPaxosTransportFactory");
         TABLE.put("NodeLifecycleConfiguration.omniPaxosFailback", EnumSet.of(Situation.WITH_FAILBACK));
-        TABLE.put("NodeLifecycleConfiguration.omniPaxosStepAside", EnumSet.of(Situation.WITH_STEP_ASIDE));
         TABLE.put("DisabledConfiguration.omniPaxosLeadership", EnumSet.of(Situation.SWITCHED_OFF));
         TABLE.put("DisabledConfiguration.omniPaxosReplicatedMaps", EnumSet.of(Situation.SWITCHED_OFF));
         TABLE.put("LeaderOnlyConfiguration.omniPaxosNothingToRoute", EnumSet.of(Situation.NO_WEB));
@@ -379,6 +380,8 @@ class BeanTableTests {
         assertThat(rest)
                 .containsExactlyInAnyOrder(
                         "OmniPaxosAutoConfiguration.omniPaxosServices",
+                        "OmniPaxosAutoConfiguration.omniPaxosStandbyRecords",
+                        "OmniPaxosAutoConfiguration.omniPaxosStandby",
                         "CallbackConfiguration.omniPaxosCallbackPostProcessor",
                         "LeaderLifecycleConfiguration.omniPaxosLeaderLifecycles",
                         "LeaderLifecycleConfiguration.omniPaxosLeaderLifecyclePostProcessor",

@@ -40,7 +40,7 @@ class BuildTimeConditionsTests {
             application.assertRejects("omnipaxos.mode=database", "omnipaxos.mode is DATABASE");
             application.assertRejects("omnipaxos.enabled=off", "omnipaxos.enabled is false");
             application.assertRejects("omnipaxos.storage.type=redis", "omnipaxos.storage.type is REDIS");
-            application.assertRejects("omnipaxos.step-aside.enabled=true", "omnipaxos.step-aside.enabled");
+            application.assertRejects("omnipaxos.handover.failback-delay=1m", "omnipaxos.handover.failback-delay");
             application.assertRejects("management.health.defaults.enabled=false", "management.health.defaults.enabled");
             application.assertRejects("management.info.omnipaxos.enabled=true", "management.info.omnipaxos.enabled");
             application.assertRejects("management.endpoints.web.exposure.include=omnipaxos", "exposure");
@@ -51,11 +51,11 @@ class BuildTimeConditionsTests {
 
     @Test
     void rejectsTheAbsenceOfABuildTimePropertyButAllowsHidingTheEndpoint() {
-        String stepAside = "omnipaxos.step-aside.enabled=true";
-        build(IN_MEMORY.and(stepAside, "management.endpoints.web.exposure.include=omnipaxos"), application -> {
-            application.assertRejects("omnipaxos.cluster-id=other", "omnipaxos.step-aside.enabled");
+        String failback = "omnipaxos.handover.failback-delay=1m";
+        build(IN_MEMORY.and(failback, "management.endpoints.web.exposure.include=omnipaxos"), application -> {
+            application.assertRejects("omnipaxos.cluster-id=other", "omnipaxos.handover.failback-delay");
 
-            application.assertStarts(stepAside);
+            application.assertStarts(failback, "omnipaxos.step-aside.enabled=true");
         });
     }
 

@@ -59,7 +59,7 @@
  *   <li>{@code side-connection}: opens one connection outside the pool for fencing, so that its caller can stop waiting.
  *   <li>{@code run-once-*}: one for each skipped id, which takes over its work if the running node fails, and one that confirms
  *       the declared ids.
- *   <li>{@code step-aside-*}: health checks, and the decision to step aside.
+ *   <li>{@code step-aside-*}: health checks, the standby, and the decision to step aside.
  *   <li>{@code failback-*}: the decision to return the leadership to a preferred node.
  *   <li>{@code dashboard-*}: one action of the live view, or with WebFlux one read of its data.
  *   <li>{@code deleted-files}: frees the space of the storage's deleted files. Ends when idle.

@@ -40,6 +40,7 @@ public final class NodeDirectory {
     private Set<Long> members = Set.of();
     private long wallOffset;
     private boolean ownLastChoice;
+    private volatile boolean onStandby;
 
     private static final class Entry {
 
@@ -149,6 +150,21 @@ public final class NodeDirectory {
     /** Sets what the local node announces as {@link NodeProfile#lastChoice}. */
     public synchronized void setLastChoice(boolean lastChoice) {
         ownLastChoice = lastChoice && own.profile != null;
+    }
+
+    public void setOnStandby(boolean standby) {
+        onStandby = standby;
+    }
+
+    /** Returns whether an operator has put the local node on standby. */
+    public boolean isOnStandby() {
+        return onStandby;
+    }
+
+    /** Returns the number that distinguishes the current process of a node from its earlier ones, or 0 if it has not announced itself. */
+    public synchronized long incarnation(long pid) {
+        NodeProfile profile = entry(pid).profile;
+        return profile == null ? 0 : profile.incarnation();
     }
 
     /** Returns whether a node, which may be the local one, announces that it is the last choice. */

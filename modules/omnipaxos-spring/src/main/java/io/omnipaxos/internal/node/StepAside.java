@@ -11,7 +11,6 @@ import io.omnipaxos.node.OmniPaxosNode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,7 +24,10 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
-/** Checks the application's health periodically, and applies the {@link StepAsidePolicy} to the node. */
+/**
+ * Checks the application's health and the node's standby periodically, and applies the {@link StepAsidePolicy} to the node. Without health
+ * checks, it has a thread only from the first standby on.
+ */
 public final class StepAside implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
     private static final Logger LOG = LoggerFactory.getLogger(StepAside.class);
@@ -34,6 +36,7 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
     private final Leadership leadership;
     private final Settings settings;
     private final Supplier<Optional<String>> problem;
+    private final StandbyWatch standby;
 
     /** Null during startup, which is not a failure: a leader-only runner may be what delays readiness. */
     private volatile @Nullable ReadinessState readiness;
@@ -43,9 +46,11 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
     /**
      * When a node steps aside.
      *
+     * @param checksHealth false if only a standby lets the node step aside
      * @param takeover how long a candidate needs to become leader
      */
-    public record Settings(Duration interval, int failureThreshold, int successThreshold, Duration takeover) {
+    public record Settings(
+            boolean checksHealth, Duration interval, int failureThreshold, int successThreshold, Duration takeover) {
 
         /** The other nodes check at other moments, and their reaction takes time to arrive. */
         long grace() {
@@ -58,7 +63,9 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
             NodeLifeCycle node,
             Leadership leadership,
             Settings settings,
-            @Nullable Supplier<Optional<String>> problem) {
+            @Nullable Supplier<Optional<String>> problem,
+            StandbyWatch standby) {
+        this.standby = standby;
         this.node = node;
         this.leadership = leadership;
         this.settings = settings;
@@ -85,8 +92,11 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
         // A check that hangs occupies one thread, and the other keeps counting.
         ScheduledExecutorService started = Executors.newScheduledThreadPool(2, Daemons.numbered("step-aside"));
         threads = started;
-        long nanos = settings.interval().toNanos();
-        Future<?> unused = started.scheduleWithFixedDelay(new Monitor(started), nanos, nanos, TimeUnit.NANOSECONDS);
+        Monitor monitor = new Monitor(started);
+        if (settings.checksHealth()) {
+            monitor.schedule(settings.interval().toNanos());
+        }
+        standby.records().watch(() -> started.execute(() -> monitor.schedule(0)));
     }
 
     @Override
@@ -94,6 +104,7 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
         ScheduledExecutorService started = threads;
         threads = null;
         if (started != null) {
+            standby.records().unwatch();
             started.shutdownNow();
         }
     }
@@ -107,20 +118,40 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
 
         private final StepAsidePolicy policy =
                 new StepAsidePolicy(settings.failureThreshold(), settings.successThreshold(), settings.grace());
-        private final Executor checks;
+        private final ScheduledExecutorService checks;
+        private @Nullable Future<?> schedule;
         private CompletableFuture<Optional<String>> check = CompletableFuture.completedFuture(Optional.empty());
         private Decision decision = Decision.CANDIDATE;
         private @Nullable String lastProblem;
 
-        Monitor(Executor checks) {
+        Monitor(ScheduledExecutorService checks) {
             this.checks = checks;
         }
 
+        /** Begins the intervals anew. */
+        synchronized void schedule(long delayNanos) {
+            cancel();
+            schedule = checks.scheduleWithFixedDelay(
+                    this, delayNanos, settings.interval().toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        private void cancel() {
+            if (schedule != null) {
+                schedule.cancel(false);
+            }
+        }
+
         @Override
-        public void run() {
+        public synchronized void run() {
             try {
-                if (readiness != null) {
+                boolean steppedAside = policy.stepsAside();
+                policy.setStandby(standby.check());
+                if (settings.checksHealth() && readiness != null) {
                     decide(poll());
+                } else if (steppedAside || policy.stepsAside()) {
+                    decide(Check.PASSED);
+                } else if (!settings.checksHealth()) {
+                    cancel();
                 }
             } catch (RuntimeException | Error failure) {
                 // The schedule would end, and the node might never be a candidate again.
@@ -150,15 +181,17 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
                         lastProblem == null ? "the health check does not return" : Escapes.printable(lastProblem));
             } else if (!wasHealthy && policy.isHealthy()) {
                 LOG.info("This node is healthy and a candidate again");
-            } else if (!wasHealthy && decision == Decision.NO_CANDIDATE && next == Decision.CANDIDATE) {
-                LOG.warn("This node is a candidate although it is unhealthy, because no other node leads");
+            } else if (policy.stepsAside() && decision == Decision.NO_CANDIDATE && next == Decision.CANDIDATE) {
+                LOG.warn(
+                        "This node is a candidate although it is {}, because no other node leads",
+                        policy.isHealthy() ? "on standby" : "unhealthy");
             }
             // In every interval, because an accepted offer withdraws the candidacy on another thread.
             node.setCandidate(next != Decision.NO_CANDIDATE);
             if (next == Decision.OFFER_LEADERSHIP) {
                 offerLeadership();
             }
-            Optional.ofNullable(node.node()).ifPresent(present -> present.stepAsideFromNames(!policy.isHealthy()));
+            Optional.ofNullable(node.node()).ifPresent(present -> present.stepAsideFromNames(policy.stepsAside()));
             decision = next;
         }
 

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.node;
 
 /**
- * Decides from health checks whether a node is a candidate. Time is counted in check intervals, so a pause of the process does
+ * Decides from health checks and an operator's standby whether a node is a candidate. Time is counted in check intervals, so a pause of the process does
  * not make it unhealthy. Not thread-safe.
  */
 final class StepAsidePolicy {
@@ -34,11 +34,12 @@ final class StepAsidePolicy {
     private final long grace;
 
     private boolean healthy = true;
+    private boolean standby;
     private long sincePassed;
     private long passed;
     private Leader leader = Leader.NONE;
 
-    /** Intervals in which the node was unhealthy and the leader did not change. */
+    /** Intervals in which the node stepped aside and the leader did not change. */
     private long unchanged;
 
     /**
@@ -54,16 +55,24 @@ final class StepAsidePolicy {
         return healthy;
     }
 
+    void setStandby(boolean onStandby) {
+        standby = onStandby;
+    }
+
+    boolean stepsAside() {
+        return standby || !healthy;
+    }
+
     Decision next(Check check, Leader known) {
         count(check);
-        unchanged = healthy ? 0 : known == leader ? unchanged + 1 : 1;
+        unchanged = !stepsAside() ? 0 : known == leader ? unchanged + 1 : 1;
         leader = known;
-        if (healthy) {
+        if (!stepsAside()) {
             return Decision.CANDIDATE;
         }
         return switch (known) {
             // When a shared dependency fails, the others withdraw during the grace, and the leadership stays here.
-            case THIS_NODE -> unchanged > grace ? Decision.OFFER_LEADERSHIP : Decision.CANDIDATE;
+            case THIS_NODE -> standby || unchanged > grace ? Decision.OFFER_LEADERSHIP : Decision.CANDIDATE;
             case ANOTHER_NODE -> Decision.NO_CANDIDATE;
             case NONE -> unchanged > grace ? Decision.CANDIDATE : Decision.NO_CANDIDATE;
         };

@@ -32,6 +32,17 @@ class StepAsidePolicyTests {
     }
 
     @Test
+    void aHealthyLeaderOnStandbyOffersItsLeadershipAtOnceAndRemainsTheLastResort() {
+        policy.setStandby(true);
+        assertThat(decisions("+", Leader.THIS_NODE)).isEqualTo("O");
+        assertThat(decisions("++++", Leader.ANOTHER_NODE)).isEqualTo("NNNN");
+        assertThat(decisions("+++", Leader.NONE)).isEqualTo("NNC");
+
+        policy.setStandby(false);
+        assertThat(decisions("+", Leader.ANOTHER_NODE)).isEqualTo("C");
+    }
+
+    @Test
     void lastResortWithdrawsWhenAnotherNodeLeads() {
         decisions("------", Leader.ANOTHER_NODE);
 
