@@ -76,6 +76,19 @@ class ExternalLockSimulationTests {
     }
 
     @Test
+    void aNodeOnStandbyTriesTheLockOnlyWhileNoOtherNodeHoldsTheName() {
+        start(node -> node.cron(MINUTELY));
+        first.environment.directory().setOnStandby(true);
+        cluster.pass("2m");
+        crash(second);
+
+        cluster.pass("1m");
+
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:02:00", "00:03:00");
+        assertThat(nodesOfRuns()).containsExactly(second.pid, second.pid, first.pid);
+    }
+
+    @Test
     void theWinnerRecordsACronTimeWithTwoWritesAndNoOtherNodeRepeatsIt() {
         start(node -> node.cron(MINUTELY));
         long before = cluster.appends;

@@ -3,6 +3,7 @@ package io.omnipaxos.spring.scheduling;
 import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,24 @@ import org.junit.jupiter.api.Test;
 class KeyDisagreementTests {
 
     private final KeyedCluster keys = new KeyedCluster(Duration.ofMillis(500));
+
+    @Test
+    void aNodeOnStandbyLeavesANewKeyToTheOthersAlthoughItListsItFirst() {
+        KeyedCluster.Node working = keys.node();
+        keys.pass("10S");
+        KeyedCluster.Node standby = keys.node();
+        standby.directory.setOnStandby(true);
+        working.supplier = List::of;
+        keys.put(JobKey.at("a", keys.cluster.now));
+        keys.pass("20S");
+        assertThat(keys.started).isEmpty();
+
+        working.supplier = standby.supplier;
+        keys.pass("20S");
+
+        assertThat(keys.started).singleElement().matches(run -> run.node() == working.process.pid);
+        assertThat(standby.declared).containsKey(KeyNames.leadership(KeyedCluster.JOB, "a"));
+    }
 
     @Test
     void timeThatTheHolderDoesNotListIsOverdueAlthoughItStartsOtherKeys() {

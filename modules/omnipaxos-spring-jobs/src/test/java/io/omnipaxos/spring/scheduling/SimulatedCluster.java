@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.apply.Services;
+import io.omnipaxos.internal.jobs.runtime.SpringTimes;
 import io.omnipaxos.internal.service.FeatureLevelAware;
 import io.omnipaxos.internal.service.LeaderTokenAware;
 import io.omnipaxos.internal.service.job.JobService;
@@ -24,7 +25,7 @@ final class SimulatedCluster {
 
     static final String JOB = "job";
 
-    final JobService records = new JobService();
+    final JobService records = new JobService(SpringTimes::nextTime);
     final List<Started> started = new ArrayList<>();
 
     /** The pids of the nodes that others see responding. */

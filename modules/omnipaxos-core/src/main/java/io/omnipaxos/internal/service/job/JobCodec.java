@@ -8,8 +8,10 @@ import io.omnipaxos.internal.service.job.JobCommand.Adopt;
 import io.omnipaxos.internal.service.job.JobCommand.Advance;
 import io.omnipaxos.internal.service.job.JobCommand.Cancel;
 import io.omnipaxos.internal.service.job.JobCommand.Declared;
+import io.omnipaxos.internal.service.job.JobCommand.Dismiss;
 import io.omnipaxos.internal.service.job.JobCommand.Finish;
 import io.omnipaxos.internal.service.job.JobCommand.Pause;
+import io.omnipaxos.internal.service.job.JobCommand.Recall;
 import io.omnipaxos.internal.service.job.JobCommand.Remove;
 import io.omnipaxos.internal.service.job.JobCommand.RequestRerun;
 import io.omnipaxos.internal.service.job.JobCommand.RequestRun;
@@ -25,6 +27,7 @@ import io.omnipaxos.service.job.ScheduleRecord;
 import io.omnipaxos.service.job.StartedTimes;
 import io.omnipaxos.service.job.Turn;
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,12 +43,16 @@ import org.jspecify.annotations.Nullable;
  * The format of commands and snapshots: the components of each record in their order, as {@link DataOutput} writes them. A list
  * follows its 32-bit size, an enum constant is one byte, and an optional text follows a boolean. The components that feature level 3 adds
  * follow the others, in commands of their own kinds and in snapshots of format 2.
+ *
+ * <p>What concerns the {@link OpenTimeTable} is placed where a reader without it ignores it: after the end of a command or a snapshot, and
+ * in cancellations whose negative size names no run.
  */
 @SuppressWarnings("EnumOrdinal") // The enums document that their order is part of the format.
 final class JobCodec {
 
     private static final int FORMAT = 1;
     private static final int LEVEL_3_FORMAT = 2;
+    private static final int OPEN_TIMES_FORMAT = 1;
 
     private static final int ADOPT = 1;
     private static final int START = 2;
@@ -62,6 +69,11 @@ final class JobCodec {
     private static final int FINISH_3 = 11;
     private static final int REQUEST_RERUN = 12;
     private static final int CANCEL = 13;
+
+    // In place of the size of a cancellation.
+    private static final int DISMISS = -1;
+    private static final int DISMISS_ALL = -2;
+    private static final int RECALL = -3;
 
     private JobCodec() {}
 
@@ -97,9 +109,17 @@ final class JobCodec {
 
     /** A command is the job's name, one byte for its kind, and its components. */
     static byte[] encode(String job, JobCommand command) {
+        return encode(job, command, OpenTimeTable.INCOMPLETE);
+    }
+
+    /** The index from which the writer's table is complete may follow. */
+    static byte[] encode(String job, JobCommand command, long completeFrom) {
         return DataWriter.bytes(out -> {
             out.writeUTF(job);
             write(command, out);
+            if (completeFrom != OpenTimeTable.INCOMPLETE) {
+                out.writeLong(completeFrom);
+            }
         });
     }
 
@@ -163,6 +183,16 @@ final class JobCodec {
             for (Turn run : cancel.runs()) {
                 write(run, out);
             }
+        } else if (command instanceof Dismiss dismiss) {
+            out.writeByte(CANCEL);
+            out.writeInt(dismiss.time() == null ? DISMISS_ALL : DISMISS);
+            if (dismiss.time() != null) {
+                out.writeLong(dismiss.time());
+            }
+        } else if (command instanceof Recall recall) {
+            out.writeByte(CANCEL);
+            out.writeInt(RECALL);
+            out.writeLong(recall.time());
         } else {
             out.writeByte(REMOVE);
             out.writeLong(((Remove) command).lastSeen());
@@ -199,8 +229,18 @@ final class JobCodec {
             case REQUEST_RUN -> new RequestRun(in.readLong());
             case REMOVE -> new Remove(in.readLong());
             case REQUEST_RERUN -> new RequestRerun(in.readLong());
-            case CANCEL -> new Cancel(readList(in, JobCodec::readTurn));
+            case CANCEL -> readCancel(in);
             default -> throw new IOException("Unknown kind of job command: " + kind);
+        };
+    }
+
+    private static JobCommand readCancel(DataInput in) throws IOException {
+        int size = in.readInt();
+        return switch (size) {
+            case DISMISS -> new Dismiss(in.readLong());
+            case DISMISS_ALL -> new Dismiss(null);
+            case RECALL -> new Recall(in.readLong());
+            default -> new Cancel(readList(in, size, JobCodec::readTurn));
         };
     }
 
@@ -246,6 +286,50 @@ final class JobCodec {
         for (int left = in.readInt(); left > 0; left--) {
             jobs.accept(in.readUTF(), format == FORMAT ? readJob(in) : readLevel3(readJob(in), texts, in));
         }
+    }
+
+    /** Follows the records: a format number, the index from which the table is complete, and a list of names, each followed by its times. */
+    static void writeOpenTimes(SortedMap<String, OpenTimes> jobs, long completeFrom, DataOutput out)
+            throws IOException {
+        Texts texts = new Texts();
+        out.writeByte(OPEN_TIMES_FORMAT);
+        out.writeLong(completeFrom);
+        out.writeInt(jobs.size());
+        for (Map.Entry<String, OpenTimes> job : jobs.entrySet()) {
+            out.writeUTF(job.getKey());
+            out.writeInt(job.getValue().ranges().size());
+            for (OpenTimes.Range range : job.getValue().ranges()) {
+                texts.write(range.schedule(), out);
+                writeLongs(out, range.first(), range.last(), range.count());
+                out.writeBoolean(range.outcome() != null);
+                if (range.outcome() != null) {
+                    out.writeByte(range.outcome().ordinal());
+                }
+                out.writeLong(range.index());
+            }
+            writeLongs(out, job.getValue().dropped(), job.getValue().lastSuccess());
+        }
+    }
+
+    /** Returns null if the snapshot ends after its records. */
+    static @Nullable OpenTimeTable readOpenTimes(DataInputStream in, JobService.Schedules schedules)
+            throws IOException {
+        if (in.read() != OPEN_TIMES_FORMAT) {
+            return null;
+        }
+        Texts texts = new Texts();
+        Reader<OpenTimes.Range> range = data -> new OpenTimes.Range(
+                texts.read(data),
+                data.readLong(),
+                data.readLong(),
+                data.readLong(),
+                data.readBoolean() ? readEnum(data, Outcome.values()) : null,
+                data.readLong());
+        OpenTimeTable table = new OpenTimeTable(schedules, in.readLong());
+        for (int left = in.readInt(); left > 0; left--) {
+            table.put(in.readUTF(), new OpenTimes(readList(in, range), in.readLong(), in.readLong()));
+        }
+        return table;
     }
 
     private static void write(JobRecord job, DataOutput out) throws IOException {
@@ -421,8 +505,12 @@ final class JobCodec {
     }
 
     private static <T> List<T> readList(DataInput in, Reader<T> element) throws IOException {
+        return readList(in, in.readInt(), element);
+    }
+
+    private static <T> List<T> readList(DataInput in, int size, Reader<T> element) throws IOException {
         List<T> list = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
+        for (int left = size; left > 0; left--) {
             list.add(element.readFrom(in));
         }
         return list;

@@ -1,9 +1,11 @@
 package io.omnipaxos.internal.service.job;
 
+import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
+import io.omnipaxos.service.job.ScheduleRecord;
 import io.omnipaxos.service.job.Turn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +114,47 @@ public sealed interface JobCommand {
 
     /** An operator asks to stop these runs. Accepted if one of them is still in progress. */
     record Cancel(List<Turn> runs) implements JobCommand {}
+
+    /**
+     * An operator removes a time from the {@link OpenTimes}. It changes no record.
+     *
+     * @param time null for all times, also those of the job's keys
+     */
+    record Dismiss(@Nullable Long time) implements JobCommand {}
+
+    /**
+     * Asks the job's leader to put an unfinished time back into the history, because {@link RequestRerun} is refused for any other. It
+     * changes no record.
+     */
+    record Recall(long time) implements JobCommand {
+
+        /** No real range has this count. */
+        private static final long MARK = Integer.MAX_VALUE;
+
+        /** The leader's response, which counts as neither missed nor skipped. */
+        public Advance response(Turn turn, ScheduleRecord schedule) {
+            PassedTimes entry = new PassedTimes(time, time, MARK, PassedTimes.Reason.DISABLED);
+            return new Advance(
+                    turn, schedule.key(), schedule.cursor(), schedule.cursor(), schedule.deferredUntil(), 0, 0, entry);
+        }
+
+        /** Returns a record as operators see it, without the entries of responses. */
+        public static JobRecord hideResponses(JobRecord job) {
+            return new JobRecord(
+                    job.turn(),
+                    job.lastSeen(),
+                    job.paused(),
+                    job.runRequested(),
+                    job.schedules(),
+                    job.runs(),
+                    job.totals(),
+                    job.passedTimes().stream()
+                            .filter(times -> times.reason() != PassedTimes.Reason.DISABLED || times.count() < MARK)
+                            .toList(),
+                    job.requestedReruns(),
+                    job.madeUpTimes());
+        }
+    }
 
     /** Deletes the record, unless a leader has declared the job since {@code lastSeen}. */
     record Remove(long lastSeen) implements JobCommand {}

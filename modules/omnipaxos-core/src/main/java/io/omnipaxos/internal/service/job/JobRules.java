@@ -100,9 +100,11 @@ final class JobRules {
         } else if (command instanceof Pause pause) {
             paused = pause.paused();
             lastSeen = pause.now();
-        } else {
+        } else if (command instanceof RequestRun request) {
             runRequested = true;
-            lastSeen = ((RequestRun) command).now();
+            lastSeen = request.now();
+        } else {
+            return false;
         }
         return true;
     }

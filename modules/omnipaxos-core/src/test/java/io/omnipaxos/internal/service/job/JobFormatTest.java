@@ -88,16 +88,21 @@ class JobFormatTest {
             log.write(commands.next(log.record()));
         }
         byte[] snapshot = log.state();
+        DataInputStream records = input(snapshot);
+        JobCodec.readSnapshot(records, (name, job) -> {});
+        int endOfRecords = snapshot.length - records.available();
         for (int length = 0; length < snapshot.length; length++) {
             byte[] truncated = Arrays.copyOf(snapshot, length);
-            assertThatIOException().isThrownBy(() -> JobCodec.readSnapshot(input(truncated), (name, job) -> {}));
+            if (length != endOfRecords) {
+                assertThatIOException().isThrownBy(() -> log.machine.restore(input(truncated)));
+            }
         }
         Random random = new Random(1);
         for (int round = 0; round < 3000; round++) {
             byte[] state = changed(snapshot, random);
             byte[] command = changed(log.written.get(random.nextInt(log.written.size())), random);
             assertThat(new Throwable[] {
-                        catchThrowable(() -> JobCodec.readSnapshot(input(state), (name, job) -> {})),
+                        catchThrowable(() -> log.machine.restore(input(state))),
                         catchThrowable(() -> {
                             DataInputStream in = input(command);
                             in.readUTF();

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.engine;
 
+import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.Turn;
 import java.time.Instant;
@@ -107,4 +108,6 @@ public sealed interface Input {
     record SignOfLife(RunRecord run, long at) implements Input {}
 
     record CancelRequested(List<Turn> runs) implements Input {}
+
+    record Recalled(JobCommand.Recall recall) implements Input {}
 }

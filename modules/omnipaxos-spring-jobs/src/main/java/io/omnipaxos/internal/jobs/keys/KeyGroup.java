@@ -99,6 +99,8 @@ public final class KeyGroup {
     }
 
     void apply(KeyList next) {
+        // The first candidate gets a new key, so a node on standby waits until another node has listed it.
+        boolean yields = environment.directory().isOnStandby() && !parent.isHolder();
         lock.lock();
         try {
             // A key that has lost its schedule must not count as freshly listed.
@@ -115,6 +117,9 @@ public final class KeyGroup {
             });
             list = next;
             next.valid().forEach((key, listed) -> {
+                if (yields && !names.hasCandidates(KeyNames.leadership(declaration.name(), key))) {
+                    return;
+                }
                 Member member = members.computeIfAbsent(key, Member::new);
                 if (!member.follows(listed)) {
                     TimerSpec spec = listed.spec();

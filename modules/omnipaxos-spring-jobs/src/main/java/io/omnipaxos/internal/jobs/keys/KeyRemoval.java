@@ -112,7 +112,7 @@ final class KeyRemoval {
                     continue;
                 }
                 // The record is the only reminder of the rows, so it goes last, unless they guard one of its reruns.
-                if (canRepeatRun(record(key.key()))) {
+                if (canRepeatRun(key.key())) {
                     unforgotten.add(key.key());
                 } else if (!job.work().forget(key.key())) {
                     next.keys().clear();
@@ -130,9 +130,15 @@ final class KeyRemoval {
         }
     }
 
-    private static boolean canRepeatRun(JobRecord record) {
-        return record.runs().stream()
-                .anyMatch(run -> record.rerunState(run.claim().scheduledAt()) != RerunState.SUCCEEDED);
+    private boolean canRepeatRun(String key) {
+        JobRecord record = record(key);
+        return environment
+                                .records()
+                                .openTimes(KeyNames.jobName(job.name(), key))
+                                .count()
+                        > 0
+                || record.runs().stream()
+                        .anyMatch(run -> record.rerunState(run.claim().scheduledAt()) != RerunState.SUCCEEDED);
     }
 
     private void forgetRemoved() {

@@ -34,10 +34,6 @@ public final class KeyedLog extends LegacyAbstractLogger {
 
     public static final int MAX_PER_KIND = 5;
 
-    /** The advice for any job whose problem may be that of its node. */
-    public static final String STEP_ASIDE = "To move jobs off a node whose HikariCP pool is exhausted, set"
-            + " omnipaxos.step-aside.enabled=true; for other faults of one node, also set omnipaxos.step-aside.health-group";
-
     private static final long WINDOW_MILLIS = 60_000;
 
     private final String job;
@@ -90,8 +86,7 @@ public final class KeyedLog extends LegacyAbstractLogger {
             LOGGER.atLevel(level)
                     .setCause(FailureText.printable(failure))
                     .log(
-                            "The job {} did not succeed for {} on node {}{}: {}. Other keys may have the same cause. Fix it, and use the action rerun-keys. "
-                                    + STEP_ASIDE,
+                            "The job {} did not succeed for {} on node {}{}: {}. Other keys may have the same cause. Fix it, and use the action rerun-keys",
                             KeyText.printable(name),
                             Instant.ofEpochMilli(run.claim().scheduledAt()),
                             KeyText.printable(NodeDirectory.label(

@@ -200,6 +200,10 @@ public final class Job {
             }
         } else if (command instanceof JobCommand.Cancel cancel) {
             hear(new Input.CancelRequested(cancel.runs()));
+        } else if (command instanceof JobCommand.Recall recall) {
+            if (ticker.environment().records().isOpen(name, recall.time())) {
+                hear(new Input.Recalled(recall));
+            }
         } else if (command instanceof JobCommand.Pause) {
             // Every node must see when a pause begins and ends.
             ticker.wake(this);
@@ -329,6 +333,10 @@ public final class Job {
 
     JobRecord record() {
         return scope.view(ticker.environment().records().record(name));
+    }
+
+    boolean hasUnfinishedRun(long time) {
+        return ticker.environment().records().openTimes(name).hasRun(time);
     }
 
     /** Creates the journal when it is first written, because most nodes never run most keys. Only for the observer's notices. */

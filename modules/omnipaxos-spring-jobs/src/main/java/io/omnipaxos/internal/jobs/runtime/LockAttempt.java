@@ -52,7 +52,7 @@ public final class LockAttempt implements JobWork {
         this.expectsSeveralCalls = expectsSeveralCalls;
         this.ref = RunRef.observed(timer.id(), claim(time, job.clock().millis(), 1));
         this.run = new Run(
-                new RunIdentity(job.name(), ref.id(), ref.claim(), false, false, job::record),
+                new RunIdentity(job.name(), ref.id(), ref.claim(), false, false, job::record, job::hasUnfinishedRun),
                 this,
                 new UnboundAdmission(null),
                 job.ticker().environment().thread()::nanos,
@@ -75,10 +75,20 @@ public final class LockAttempt implements JobWork {
     /** Decides once whether the time is tried. Calls no code of the application. */
     LockAttempt begin() {
         Schedule schedule = task.spec().schedule();
-        staysOpen = job.read((machine, view) -> machine.isLeftToLeader(view, schedule));
+        staysOpen = isLeftToOtherNode() || job.read((machine, view) -> machine.isLeftToLeader(view, schedule));
         leftOut = staysOpen || !job.read((machine, view) -> machine.mayTry(view, schedule, time()));
         run.begin();
         return this;
+    }
+
+    /** A node on standby still tries the lock while it knows no other holder of the job's name. */
+    private boolean isLeftToOtherNode() {
+        NodeDirectory nodes = job.ticker().environment().directory();
+        return nodes.isOnStandby()
+                && job.leadership()
+                        .leader()
+                        .filter(holder -> holder.pid() != nodes.self().pid())
+                        .isPresent();
     }
 
     /** Calls the method on this thread. A failure reaches the scheduler. */

@@ -5,6 +5,7 @@ import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.Turn;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -14,9 +15,16 @@ import java.util.function.Supplier;
  *
  * @param isAwaited whether the job has {@code waitForUnfinished}
  * @param jobRecord reads the current record
+ * @param hasUnfinishedRun whether a time is listed as unfinished because of a run, which the record may no longer have
  */
 public record RunIdentity(
-        String job, Turn id, Claim claim, boolean rerunsInterrupted, boolean isAwaited, Supplier<JobRecord> jobRecord) {
+        String job,
+        Turn id,
+        Claim claim,
+        boolean rerunsInterrupted,
+        boolean isAwaited,
+        Supplier<JobRecord> jobRecord,
+        LongPredicate hasUnfinishedRun) {
 
     boolean isRecorded() {
         return id.sequence() != 0;
@@ -25,6 +33,7 @@ public record RunIdentity(
     /** Whether an earlier run had the same time. */
     boolean repeatsTime() {
         return claim.attempt() > 1
+                || (claim.trigger() == Trigger.MANUAL_RERUN && hasUnfinishedRun.test(claim.scheduledAt()))
                 || jobRecord.get().runs().stream()
                         .anyMatch(run -> !run.id().equals(id) && run.claim().scheduledAt() == claim.scheduledAt());
     }
@@ -41,6 +50,8 @@ public record RunIdentity(
     /** A record without this run proves nothing, because the node may be replaying its log after a restart. */
     boolean isOnRecord(long time) {
         JobRecord record = jobRecord.get();
-        return record.runs().stream().noneMatch(run -> run.id().equals(id)) || record.mentions(time);
+        return record.runs().stream().noneMatch(run -> run.id().equals(id))
+                || record.mentions(time)
+                || hasUnfinishedRun.test(time);
     }
 }

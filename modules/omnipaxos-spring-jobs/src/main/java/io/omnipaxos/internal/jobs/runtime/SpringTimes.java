@@ -1,12 +1,18 @@
 package io.omnipaxos.internal.jobs.runtime;
 
+import io.omnipaxos.internal.jobs.engine.CronTimes;
 import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.engine.Times;
+import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.service.job.JobService;
 import io.omnipaxos.internal.timers.CronRule;
 import io.omnipaxos.internal.timers.DaylightSaving;
+import io.omnipaxos.service.job.JobRecord;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** The times of Spring's cron parser. Thread-safe. */
 public final class SpringTimes implements Times {
@@ -27,6 +33,12 @@ public final class SpringTimes implements Times {
     private SpringTimes(String expression, ZoneId zone, DaylightSaving daylightSaving) {
         this.rule = new CronRule(expression, daylightSaving);
         this.zone = zone;
+    }
+
+    /** Implements {@link JobService.Schedules} with the expression that was in force then, which this node may no longer have. */
+    public static @Nullable LongUnaryOperator nextTime(String job, JobRecord record, String schedule) {
+        CronTimes times = CronTimes.ofKey(schedule, DaylightSaving.of(schedule, record, KeyNames.isKey(job)), PARSER);
+        return times == null ? null : times::after;
     }
 
     @Override

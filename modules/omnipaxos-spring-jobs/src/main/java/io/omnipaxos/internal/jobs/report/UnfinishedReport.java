@@ -1,0 +1,93 @@
+package io.omnipaxos.internal.jobs.report;
+
+import io.omnipaxos.internal.service.job.JobService;
+import io.omnipaxos.internal.service.job.OpenTimes;
+import io.omnipaxos.service.job.JobRecord;
+import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.spring.scheduling.JobProblem.Reason;
+import io.omnipaxos.spring.scheduling.UnfinishedTimes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Describes the unfinished times of a job with its keys. It reads only those that have any. Thread-safe. */
+public final class UnfinishedReport {
+
+    /** An expression with one second and one minute, a macro, or a single instant. */
+    private static final Pattern AT_MOST_HOURLY = Pattern.compile("cron (@|\\d+ \\d+ )|at ");
+
+    private final JobService records;
+
+    /**
+     * The totals of a job.
+     *
+     * @param infrequent those of {@code count} whose schedule has at most one time in an hour
+     * @param lastSuccess the start of a successful run that the histories may no longer have, or 0
+     */
+    public record Sum(long count, long infrequent, long dropped, long lastSuccess) {
+
+        public static final Sum NONE = new Sum(0, 0, 0, 0);
+
+        public long frequent() {
+            return count - infrequent;
+        }
+
+        private static Sum of(OpenTimes times) {
+            long infrequent = times.count(
+                    range -> AT_MOST_HOURLY.matcher(range.schedule()).lookingAt());
+            return new Sum(times.count(), infrequent, times.dropped(), times.lastSuccess());
+        }
+
+        private Sum plus(Sum other) {
+            return new Sum(
+                    count + other.count,
+                    infrequent + other.infrequent,
+                    dropped + other.dropped,
+                    Math.max(lastSuccess, other.lastSuccess));
+        }
+    }
+
+    public UnfinishedReport(JobService records) {
+        this.records = records;
+    }
+
+    public Sum sum(String job) {
+        return records.openTimesWithKeys(job)
+                .map(entry -> Sum.of(entry.getValue()))
+                .reduce(Sum.NONE, Sum::plus);
+    }
+
+    public UnfinishedTimes list(String job, int offset, int limit) {
+        List<UnfinishedTimes.Time> page = new ArrayList<>();
+        long count = 0;
+        long dropped = 0;
+        for (Map.Entry<String, OpenTimes> entry : records.openTimesWithKeys(job).toList()) {
+            for (OpenTimes.Range range : entry.getValue().ranges()) {
+                if (count + range.count() > offset && page.size() < limit) {
+                    records.times(entry.getKey(), range)
+                            .skip(Math.max(0, offset - count))
+                            .limit(limit - page.size())
+                            .forEach(time -> page.add(describe(entry.getKey(), range, time)));
+                }
+                count += range.count();
+            }
+            dropped += entry.getValue().dropped();
+        }
+        return new UnfinishedTimes(List.copyOf(page), count, dropped);
+    }
+
+    private UnfinishedTimes.Time describe(String name, OpenTimes.Range range, long time) {
+        JobRecord record = records.outline(name);
+        boolean rerunning = record.requestedReruns().contains(time)
+                || record.runs().stream()
+                        .anyMatch(run -> run.claim().scheduledAt() == time && (run.isRunning() || run.rerunPending()));
+        RunRecord.Outcome outcome = range.outcome();
+        return new UnfinishedTimes.Time(
+                name,
+                Instant.ofEpochMilli(time),
+                outcome == null ? Reason.MISSED : Reason.valueOf(outcome.name()),
+                rerunning);
+    }
+}
