@@ -201,6 +201,16 @@ groups:
           summary: The job {{ $labels.name }} has not succeeded since its last failure
           description: Its last run failed, timed out or was interrupted. The endpoint shows the exception under jobs.
 
+      # For schedules with at most one time in an hour. It stays after later successes, and leaves time for an automatic rerun.
+      - alert: OmniPaxosJobUnfinished
+        expr: max by (job, name) (omnipaxos_job_unfinished{frequent="false"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The job {{ $labels.name }} has unfinished times ({{ $value }})
+          description: The live view lists them. Use the action rerun-unfinished, or dismiss-unfinished if the work is no longer needed.
+
       # Reports a single failure of a frequent job, which has succeeded again before OmniPaxosJobFailing fires.
       - alert: OmniPaxosJobRunFailed
         expr: >-
@@ -260,6 +270,14 @@ groups:
         annotations:
           summary: Leader task {{ $labels.task }} on {{ $labels.instance }} keeps failing or does not stop
           description: The log of that node has its exception or its stack.
+
+      - alert: OmniPaxosStandbyForgotten
+        expr: omnipaxos_standby_seconds > 6 * 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has been on standby for {{ $value | humanizeDuration }}'
+          description: It takes no work until the action resume-node or a restart.
 
       - alert: OmniPaxosSnapshotFailed
         expr: increase(omnipaxos_snapshots_total{outcome="failed"}[1h]) > 0

@@ -107,3 +107,32 @@ tests:
             exp_annotations:
               summary: The job export is overdue by 5m 0s
               description: The log and the health details of the nodes with this job name the cause and the fix.
+  - name: Unfinished times matter only for a schedule that is not frequent
+    interval: 1m
+    input_series:
+      - {series: 'omnipaxos_job_unfinished{job="app",instance="app-1",name="bill",frequent="false"}', values: '3x30 0x5'}
+      - {series: 'omnipaxos_job_unfinished{job="app",instance="app-2",name="bill",frequent="false"}', values: '3x30 0x5'}
+      - {series: 'omnipaxos_job_unfinished{job="app",instance="app-1",name="poll",frequent="true"}', values: '7x35'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: OmniPaxosJobUnfinished, exp_alerts: []}
+      - {eval_time: 33m, alertname: OmniPaxosJobUnfinished, exp_alerts: []}
+      - eval_time: 20m
+        alertname: OmniPaxosJobUnfinished
+        exp_alerts:
+          - exp_labels: {job: app, name: bill, severity: warning}
+            exp_annotations:
+              summary: The job bill has unfinished times (3)
+              description: The live view lists them. Use the action rerun-unfinished, or dismiss-unfinished if the work is no longer needed.
+  - name: A standby is forgotten
+    interval: 1m
+    input_series:
+      - {series: 'omnipaxos_standby_seconds{job="app",instance="app-1"}', values: '0+60x420'}
+    alert_rule_test:
+      - {eval_time: 5h, alertname: OmniPaxosStandbyForgotten, exp_alerts: []}
+      - eval_time: 7h
+        alertname: OmniPaxosStandbyForgotten
+        exp_alerts:
+          - exp_labels: {job: app, instance: app-1, severity: warning}
+            exp_annotations:
+              summary: app-1 has been on standby for 7h 0m 0s
+              description: It takes no work until the action resume-node or a restart.

@@ -25,7 +25,9 @@ const KINDS = {
   SUPPLIER_FAILING: ['Key list', 'failing key list'],
   RUN_ONCE_UNFINISHED: ['Run once', 'unfinished run-once id'],
   JOB_MISSED: ['Missed', 'missed schedule', 'MISSED'],
+  JOB_UNFINISHED: ['Unfinished', 'unfinished job'],
   KEY_INVALID: ['Invalid key', 'invalid key', 'INVALID'],
+  NODE_STANDBY: ['Standby', 'standby node'],
   JOB_PAUSED: ['Paused', 'paused job', 'PAUSED'],
 };
 
@@ -84,6 +86,7 @@ function verdict({ leader, problemCount, counts, members, responders, tasks, rec
   const areAll = kind => problems.every(problem => problem.kind === kind);
   return !leader ? ['bad', 'Work is not running: no leader is known', summary]
     : problems.some(isError) ? ['bad', 'Some work needs attention', summary]
+    : areAll('NODE_STANDBY') ? ['warn', `${all} is running`, summary]
     : areAll('CLUSTER') ? ['warn', recordsRuns ? `${all} is running, but the cluster needs attention` : 'The cluster needs attention', summary]
     : ['warn', areAll('JOB_PAUSED') ? `${all} is running or paused` : 'Some work needs attention', summary];
 }

@@ -47,6 +47,27 @@ export function rerunKeys(job, cause = null) {
   }, { id: cause?.id });
 }
 
+export function rerunUnfinished(job, number) {
+  return !job.paused && action('rerun-unfinished', job, {
+    label: 'Rerun unfinished',
+    question: `Rerun ${count(number, 'unfinished time')} of ${titleOf(job)}?`,
+    consequence: `Each runs with its scheduled time, the oldest first${job.keys ? ', unless its key is paused' : ''}. Work that an earlier attempt completed may be repeated.`,
+  });
+}
+
+/** Dismisses one unfinished time, or all. */
+export function dismiss(job, time = null) {
+  const target = time ? `${titleOf(job)} for ${moment(time)}` : `all unfinished times of ${titleOf(job)}`;
+  return action('dismiss-unfinished', job, {
+    label: time ? 'Dismiss' : 'Dismiss all',
+    target,
+    done: `Dismissed ${target}.`,
+    isDestructive: true,
+    question: `Dismiss ${target}?`,
+    consequence: 'The work stays undone, and is no longer listed or counted. This cannot be undone.',
+  }, { time });
+}
+
 /** The time makes sure that a later run is not cancelled instead. */
 export function cancel(job) {
   if (job.waitingFor && !job.waitingFor.alive) {

@@ -9,7 +9,7 @@ import { briefText } from './problem-text.js';
 import { bestKnown } from './responders.js';
 import { linkTo } from './route.js';
 import { filterField, pagedTable, sortChoice } from './table.js';
-import { relative, roughly } from './text.js';
+import { count, relative, roughly } from './text.js';
 
 const STATES = ['FAILED', 'HUNG', 'OVERDUE', 'MISSED', 'INVALID', 'PAUSED', 'RUNNING', 'OK'];
 const FILTERS = { '': 'All', PROBLEM: 'Problems', ...Object.fromEntries(STATES.map(state => [state, labelOf(state)])) };
@@ -21,6 +21,7 @@ function noteOf(job, cluster) {
     || (job.state === 'FAILED' && causeOf(job.lastRun))
     || (job.runningSince && `${job.state === 'RUNNING' ? '' : 'running '}for ${roughly(cluster.now - Date.parse(job.runningSince))}`)
     || (job.runRequested && 'Run requested')
+    || (job.unfinished > 0 && ['OK', 'PAUSED'].includes(job.state) && count(job.unfinished, 'unfinished time'))
     || (job.problem && job.state !== 'PAUSED' && briefText(job.problem, cluster));
 }
 

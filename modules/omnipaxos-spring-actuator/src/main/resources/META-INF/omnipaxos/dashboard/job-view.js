@@ -7,6 +7,7 @@ import { jobHistory, originOf } from './job-history.js';
 import { jobTable } from './job-table.js';
 import { causeOf, dueOf, isAdopted, keyCounts, scheduleOf, stateOf, titleOf, waitOf } from './job-text.js';
 import { largeTimeline, legend } from './job-timeline.js';
+import { jobUnfinished, SHOWN_TIMES } from './job-unfinished.js';
 import { badge, facts, nodeLabel, panel } from './parts.js';
 import { fullText } from './problem-text.js';
 import { bestKnown } from './responders.js';
@@ -16,7 +17,10 @@ import { pageQuery } from './table.js';
 import { moment, relative } from './text.js';
 
 export async function load(params) {
-  const detail = await read('job', { job: params.job, key: params.key });
+  const target = { job: params.job, key: params.key };
+  const detail = await read('job', target);
+  // In a rolling update, the responding node may lack this section.
+  detail.unfinished = detail.summary.unfinished > 0 && await read('unfinished', { ...target, limit: SHOWN_TIMES }).catch(() => null);
   const { summary: job } = detail;
   if (job.keys) {
     // The keys are shown also if the responding node is still reading the errors of many keys.
@@ -54,7 +58,7 @@ function callout(job, cluster) {
     return null;
   }
   const cause = problem.kind === 'JOB_FAILED' && !job.keys && causeOf(run);
-  return h(`div.callout.${job.state === 'PAUSED' ? 'warn' : 'bad'}`, { id: 'diagnosis' }, cause
+  return h(`div.callout.${job.state === 'PAUSED' || problem.kind === 'JOB_UNFINISHED' ? 'warn' : 'bad'}`, { id: 'diagnosis' }, cause
     ? [h('p', `The run for ${moment(run.scheduledTime)} did not succeed on ${run.node.name}:`), h('p.cause', cause), originOf(run)]
     : h('p', job.keys && problem.key !== null ? [h('a', { href: linkTo('job', { job: job.job, key: problem.key }) }, problem.key), `: ${fullText(problem, cluster)}`] : fullText(problem, cluster)));
 }
@@ -85,6 +89,7 @@ export function render(detail, context) {
   const { cluster } = context;
   return [
     h('section.panel', { id: 'job', 'aria-label': titleOf(job) }, heading(job, context), callout(job, cluster), (job.keys ? keyedFacts : jobFacts)(detail, cluster)),
+    detail.unfinished && jobUnfinished(job, detail.unfinished, context),
     detail.causes && jobCauses(job, detail.causes, context),
     job.keys ? jobTable('Key', detail.keys, 'The application lists no keys for this job.', context)
       : panel('History', legend(), largeTimeline(job, cluster), jobHistory(detail, context)),

@@ -2,13 +2,14 @@
 import { withoutPackage } from './job-text.js';
 import { capitalized } from './text.js';
 
-const BUTTONS = { 'run-job': 'Run now', 'rerun-job': 'Rerun', 'rerun-keys': 'Rerun all', 'cancel-job': 'Cancel run', 'resume-job': 'Resume' };
+const BUTTONS = { 'run-job': 'Run now', 'rerun-job': 'Rerun', 'rerun-keys': 'Rerun all', 'cancel-job': 'Cancel run', 'resume-job': 'Resume',
+  'rerun-unfinished': 'Rerun unfinished', 'dismiss-unfinished': 'Dismiss all' };
 const ERROR = ' Error: ';
 
 /** The whole message, with the names of this page's buttons and of nodes. The text of an exception stays as it is. */
 export function fullText({ message }, cluster) {
   const [advice, ...error] = message.split(ERROR);
-  const reworded = cluster.withNames(advice).replace(/(?:the action )?\b((?:run|rerun|cancel|resume)-job|rerun-keys)\b/g, (_, action) => `“${BUTTONS[action]}”`);
+  const reworded = cluster.withNames(advice).replace(/(?:the action )?\b((?:run|rerun|cancel|resume)-job|rerun-keys|(?:rerun|dismiss)-unfinished)\b/g, (_, action) => `“${BUTTONS[action]}”`);
   return [capitalized(reworded), ...error].join(ERROR);
 }
 

@@ -10,6 +10,7 @@ import io.omnipaxos.internal.overview.Overview;
 import io.omnipaxos.internal.overview.OverviewHints;
 import io.omnipaxos.internal.overview.StuckLocks;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.spring.node.Standby;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
 import java.util.List;
@@ -46,6 +47,7 @@ class OverviewConfiguration {
             StuckLocks omniPaxosStuckLocks,
             RunOnceRecords omniPaxosRunOnceRecords,
             LeaderTasks omniPaxosLeaderTasks,
+            Standby omniPaxosStandby,
             ObjectProvider<ScheduledJobs> omniPaxosScheduledJobs,
             ObjectProvider<LeaderLifecycles> omniPaxosLeaderLifecycles,
             ObjectProvider<Overview.WriteAccess> omniPaxosWriteAccess) {
@@ -63,6 +65,7 @@ class OverviewConfiguration {
                 omniPaxosRunOnceRecords,
                 lifecycles == null ? List::of : lifecycles::problems,
                 omniPaxosLeaderTasks::status,
+                omniPaxosStandby::nodes,
                 access != null && access.permitted(),
                 Clock.systemUTC()));
     }

@@ -69,7 +69,10 @@ class JobProblemTests {
                 assertThat(health.getStatus()).isEqualTo(Status.UP);
                 assertThat(health.getDetails().get("jobProblems").toString())
                         .contains("billing.bill: SCHEDULER_BUSY", blocker);
-                assertThat(JobDescription.of(job).problem().message()).contains(blocker);
+                assertThat(JobDescription.of(job, context.getBean(ScheduledJobs.class))
+                                .problem()
+                                .message())
+                        .contains(blocker);
                 await().until(() -> output.getAll().contains("The job billing.bill is overdue"));
             } finally {
                 end.complete(null);

@@ -26,6 +26,17 @@ public final class ReleasedSample {
         return ArchivedLibraries.command(classPath, "io.omnipaxos.sample.SampleApplication");
     }
 
+    /** The arguments of {@code java} that start an application of the tests on that release. */
+    public static List<String> command(Class<?> application) {
+        Stream<Path> others = Repository.classPath()
+                .filter(entry -> entry.endsWith(Path.of("sample-app", "target", "test-classes"))
+                        || entry.getFileName().toString().matches("(?!omnipaxos-|sample-app-).*\\.jar"));
+        List<String> classPath = Stream.concat(jarsIn(Releases.directory()), others)
+                .map(entry -> entry.toAbsolutePath().toString())
+                .toList();
+        return ArchivedLibraries.command(classPath, application.getName());
+    }
+
     private static Stream<Path> jarsIn(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".jar")).toList().stream();

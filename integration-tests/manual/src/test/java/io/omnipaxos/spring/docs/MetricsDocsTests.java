@@ -132,7 +132,7 @@ class MetricsDocsTests {
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(scraped).containsKey(name));
         String outcomes = table().rows().values().stream()
-                .flatMap(row -> Stream.of("outcome", "reason", "state")
+                .flatMap(row -> Stream.of("outcome", "reason", "state", "frequent")
                         .map(tag -> row.tags().getOrDefault(tag, Set.of())))
                 .flatMap(Set::stream)
                 .collect(Collectors.joining(" "));

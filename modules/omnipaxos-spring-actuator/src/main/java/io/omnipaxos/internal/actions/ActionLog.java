@@ -29,7 +29,7 @@ record ActionLog(@Nullable Principal user, String receiver, Map<String, ?> field
 
     /** Written first, so that a client cannot push them out of the line with other fields. */
     private static final Set<String> TARGETS =
-            Set.of("action", "from", "id", "job", "key", "name", "time", "to", "token");
+            Set.of("action", "from", "id", "job", "key", "name", "node", "time", "to", "token");
 
     private static final int MAX_LENGTH = 600;
 

@@ -7,6 +7,7 @@ import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.JobWait;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestedReruns the scheduled times whose rerun has not started yet; null in the list of all jobs
  * @param problem why the job does not run, or null
  * @param waitingFor the run of a former leadership that keeps the next one from starting, or null
+ * @param unfinished the number of unfinished cron times, with those of its keys
  */
 @Description
 public record JobDescription(
@@ -44,7 +46,8 @@ public record JobDescription(
         @Nullable List<PassedTimesDescription> passedTimes,
         @Nullable List<String> requestedReruns,
         @Nullable ProblemDescription problem,
-        @Nullable WaitDescription waitingFor) {
+        @Nullable WaitDescription waitingFor,
+        long unfinished) {
 
     /**
      * One run.
@@ -147,17 +150,19 @@ public record JobDescription(
     public record TotalsDescription(long started, long interrupted, long missed, long skipped) {}
 
     /** Describes a job without its history. */
-    public static JobDescription of(JobStatus job) {
-        return of(job, null, null, null);
+    public static JobDescription of(JobStatus job, ScheduledJobs jobs) {
+        return of(job, jobs, null, null, null);
     }
 
-    static JobDescription withHistory(JobStatus job, JobRecord record) {
+    static JobDescription withHistory(JobStatus job, ScheduledJobs jobs) {
+        JobRecord record = jobs.record(job.name());
         List<RunDescription> history = new ArrayList<>();
         job.runs().forEach(run -> history.add(0, RunDescription.of(run)));
         List<PassedTimesDescription> passed = new ArrayList<>();
         record.passedTimes().forEach(times -> passed.add(0, PassedTimesDescription.of(times, record)));
         return of(
                 job,
+                jobs,
                 history,
                 passed,
                 record.requestedReruns().stream().map(JobDescription::time).toList());
@@ -165,6 +170,7 @@ public record JobDescription(
 
     private static JobDescription of(
             JobStatus job,
+            ScheduledJobs jobs,
             @Nullable List<RunDescription> history,
             @Nullable List<PassedTimesDescription> passedTimes,
             @Nullable List<String> requestedReruns) {
@@ -196,7 +202,8 @@ public record JobDescription(
                         ? null
                         : new ProblemDescription(
                                 problem.reason().name(), problem.since().toString(), problem.message()),
-                WaitDescription.of(job.waitingFor()));
+                WaitDescription.of(job.waitingFor()),
+                jobs.unfinished(job.name(), 0, 0).count());
     }
 
     private static String time(long millis) {

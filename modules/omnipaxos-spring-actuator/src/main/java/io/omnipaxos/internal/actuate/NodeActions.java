@@ -18,6 +18,7 @@ import io.omnipaxos.node.ReconfigurationException;
 import io.omnipaxos.node.SnapshotException;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
+import io.omnipaxos.spring.node.Standby;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
 import java.util.Optional;
@@ -145,6 +146,19 @@ final class NodeActions {
         return perform(action, () -> new Begun(RunOnceAction.begin(records, action, id), "GET /run-once shows the id"));
     }
 
+    WebEndpointResponse<ActionDescription> actOnStandby(
+            @Nullable String action,
+            @Nullable String node,
+            boolean hasOtherTarget,
+            @Nullable Standby standby,
+            NodeDirectory nodes) {
+        return perform(
+                action,
+                () -> new Begun(
+                        StandbyAction.begin(standby, nodes, action, node, hasOtherTarget),
+                        "GET /overview below this endpoint shows the members"));
+    }
+
     private interface Beginning {
         Begun begin() throws ActionRefusedException;
     }
@@ -180,7 +194,9 @@ final class NodeActions {
     private static String choice() {
         return "write {\"action\":\"resign\"}, {\"action\":\"transfer\",\"to\":2}, "
                 + " {\"action\":\"reconfigure\",\"nodes\":\"1,2,4\",\"urls\":\"4=http://10.0.0.4:8080\"},"
-                + " {\"action\":\"run-job\",\"job\":\"billing.close\"}, the same with pause-job, resume-job, cancel-job and rerun-keys, or with rerun-job and a time,"
+                + " {\"action\":\"run-job\",\"job\":\"billing.close\"}, the same with pause-job, resume-job, cancel-job, rerun-keys,"
+                + " rerun-unfinished and dismiss-unfinished, or with rerun-job and a time,"
+                + " {\"action\":\"standby\",\"node\":2}, the same with resume-node,"
                 + " {\"action\":\"release-lock\",\"key\":\"order-42\"},"
                 + " {\"action\":\"forget-run-once\",\"id\":\"seed-1.4\"}, or {\"action\":\"snapshot\"}";
     }

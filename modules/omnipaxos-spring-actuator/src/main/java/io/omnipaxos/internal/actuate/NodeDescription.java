@@ -195,7 +195,9 @@ public record NodeDescription(
                         .toList(),
                 status.changes().stream().map(ChangeDescription::of).toList(),
                 status.events().stream().map(EventDescription::of).toList(),
-                all.stream().map(JobDescription::of).toList(),
+                jobs == null
+                        ? List.of()
+                        : all.stream().map(job -> JobDescription.of(job, jobs)).toList(),
                 status.features().own().version(),
                 FeatureLevelDescription.of(status.features()),
                 ClusterDescription.of(status.cluster()),

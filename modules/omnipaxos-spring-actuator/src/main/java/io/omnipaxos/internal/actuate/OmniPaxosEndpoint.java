@@ -11,6 +11,7 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
+import io.omnipaxos.spring.node.Standby;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.net.HttpURLConnection;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -48,6 +50,7 @@ public final class OmniPaxosEndpoint {
     private final @Nullable Coordinator coordinator;
     private volatile @Nullable Overview overview;
     private volatile @Nullable RunOnceRecords runOnce;
+    private volatile @Nullable Standby standby;
     private volatile NodeDirectory directory = NodeDirectory.NONE;
 
     /** Creates an endpoint that also shows and operates scheduled jobs, names and locks. */
@@ -71,7 +74,11 @@ public final class OmniPaxosEndpoint {
     /** Also reaches an endpoint that the application has defined itself. */
     @Autowired(required = false)
     void connect(
-            Overview omniPaxosOverview, RunOnceRecords omniPaxosRunOnceRecords, NodeDirectory omniPaxosNodeDirectory) {
+            Overview omniPaxosOverview,
+            RunOnceRecords omniPaxosRunOnceRecords,
+            NodeDirectory omniPaxosNodeDirectory,
+            Standby omniPaxosStandby) {
+        this.standby = omniPaxosStandby;
         this.directory = omniPaxosNodeDirectory;
         this.runOnce = omniPaxosRunOnceRecords;
         this.overview = omniPaxosOverview;
@@ -94,15 +101,15 @@ public final class OmniPaxosEndpoint {
     public @Nullable JobDescription describeJob(@Selector String section, @Selector String job) {
         JobStatus found =
                 jobs == null || !section.equals("jobs") ? null : jobs.find(job).orElse(null);
-        return jobs == null || found == null ? null : JobDescription.withHistory(found, jobs.record(job));
+        return jobs == null || found == null ? null : JobDescription.withHistory(found, jobs);
     }
 
     /**
      * Reads one section, in pages if it is a list. All parameters are text, so that an invalid one gets a message.
      *
-     * @param section overview, jobs, job, keys, causes, names, locks or run-once
-     * @param job the job of the sections job, keys and causes
-     * @param key the key of the section job
+     * @param section overview, jobs, job, keys, causes, unfinished, names, locks or run-once
+     * @param job the job of the sections job, keys, causes and unfinished
+     * @param key the key of the sections job and unfinished
      * @param filter text that the name or key must contain, ignoring case
      * @param state the state that a job or key must have
      * @param sort the order of the list
@@ -149,7 +156,8 @@ public final class OmniPaxosEndpoint {
      * Does what is asked for. All parameters are text, so that whatever is wrong with one is answered in words.
      *
      * @param action resign, transfer, raise-feature-level, reconfigure, snapshot, run-job, pause-job, resume-job,
-     *     rerun-job, rerun-keys, cancel-job, release-lock or forget-run-once
+     *     rerun-job, rerun-keys, cancel-job, rerun-unfinished, dismiss-unfinished, standby, resume-node,
+     *     release-lock or forget-run-once
      * @param to the node that is to lead
      * @param nodes the pids of all next members, separated by commas
      * @param urls the base URLs of nodes that are not known yet, as in {@code 4=http://10.0.0.4:8080}
@@ -160,9 +168,10 @@ public final class OmniPaxosEndpoint {
      * @param name the named leadership to resign or transfer; the cluster's leadership if it is left out
      * @param key the key of a keyed job, or the lock to release
      * @param token the token that this lock must have; any if it is left out
-     * @param time the scheduled time to rerun, or the latest start of the runs to cancel, in ISO 8601 with an offset
+     * @param time the scheduled time to rerun or dismiss, or the latest start of the runs to cancel, in ISO 8601 with an offset
      * @param id the id of run-once work to forget, or of the cause whose keys to rerun
      * @param from the node that must lead for a resignation or a transfer; any if it is left out
+     * @param node the pid or name of the node to put on standby or resume; this one if it is left out
      */
     @WriteOperation
     public WebEndpointResponse<ActionDescription> act(
@@ -179,7 +188,13 @@ public final class OmniPaxosEndpoint {
             @Nullable String token,
             @Nullable String time,
             @Nullable String id,
-            @Nullable String from) {
+            @Nullable String from,
+            @Nullable String node) {
+        if (StandbyAction.concerns(action, node)) {
+            boolean hasOtherTarget =
+                    Stream.of(to, nodes, job, name, key, id, from).anyMatch(Objects::nonNull);
+            return actions.actOnStandby(action, node, hasOtherTarget, standby, directory);
+        }
         if (from != null && !NodeActions.isHandover(action)) {
             return NodeActions.refused(
                     action, new ActionRefusedException(400, "from applies only to resign and transfer"));

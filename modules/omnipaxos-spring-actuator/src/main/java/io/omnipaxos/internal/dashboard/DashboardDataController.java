@@ -39,7 +39,8 @@ public abstract class DashboardDataController {
 
     /** Access to the page does not permit changes of the membership. */
     private static final String ACTIONS =
-            "resign|transfer|run-job|rerun-job|rerun-keys|pause-job|resume-job|cancel-job|release-lock|forget-run-once";
+            "resign|transfer|run-job|rerun-job|rerun-keys|pause-job|resume-job|cancel-job|release-lock|forget-run-once"
+                    + "|rerun-unfinished|dismiss-unfinished|standby|resume-node";
 
     /** Not the application's mapper, because the page relies on the names of the fields. */
     private static final Json JSON = Json.plain();

@@ -80,7 +80,8 @@ public class EndpointPageActions implements PageActions, SmartInitializingSingle
                 fields.get("token"),
                 fields.get("time"),
                 fields.get("id"),
-                fields.get("from"));
+                fields.get("from"),
+                fields.get("node"));
         return ResponseEntity.status(response.getStatus()).body(response.getBody());
     }
 }

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.omnipaxos.internal.jobs.report.JobFigures;
 import io.omnipaxos.internal.jobs.report.JobState;
 import io.omnipaxos.internal.jobs.report.KeyReport;
+import io.omnipaxos.internal.jobs.report.UnfinishedReport;
 import io.omnipaxos.spring.scheduling.JobProblem;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Duration;
@@ -61,6 +62,7 @@ public final class JobMeters implements AutoCloseable {
                 "Failed, timed-out or interrupted runs since the last success, up to 10",
                 JobFigures::failures);
         gauges.add("paused", null, "1 while an operator has paused the job", figures -> figures.paused() ? 1 : 0);
+        addUnfinished(gauges, () -> jobs.node().unfinished().sum(job));
         for (JobProblem.Reason reason : JobProblem.Reason.values()) {
             gauges.add(
                     "problem",
@@ -81,6 +83,26 @@ public final class JobMeters implements AutoCloseable {
                         state.name().toLowerCase(Locale.ROOT));
             }
         }
+    }
+
+    private static void addUnfinished(Gauges gauges, Supplier<UnfinishedReport.Sum> sum) {
+        String unfinished =
+                "Cron times that have neither succeeded nor been dismissed. A frequent schedule has several times in an hour";
+        gauges.add("unfinished", null, unfinished, figures -> sum.get().infrequent(), "frequent", "false");
+        gauges.add("unfinished", null, unfinished, figures -> sum.get().frequent(), "frequent", "true");
+        gauges.add(
+                "unfinished.dropped",
+                null,
+                "Unfinished times that were removed to bound the list",
+                figures -> sum.get().dropped());
+        gauges.add(
+                "last.success.timestamp",
+                "seconds",
+                "When the latest successful run began, since the epoch. For a keyed job, that of any key",
+                figures -> {
+                    long millis = Math.max(figures.lastSuccess(), sum.get().lastSuccess());
+                    return millis == 0 ? Double.NaN : millis / 1e3;
+                });
     }
 
     private static double seconds(@Nullable Duration duration) {

@@ -4,6 +4,7 @@ import io.omnipaxos.internal.jobs.report.JobCondition;
 import io.omnipaxos.internal.jobs.report.JobRow;
 import io.omnipaxos.internal.jobs.report.JobState;
 import io.omnipaxos.internal.jobs.report.KeyScan;
+import io.omnipaxos.internal.jobs.report.UnfinishedReport;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.overview.Problem.Kind;
 import io.omnipaxos.internal.overview.Problem.Severity;
@@ -21,8 +22,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param problems worst first
  * @param keyed null unless it is a keyed job
+ * @param unfinished the number of its unfinished times
  */
-record JobCheck(JobStatus status, JobRecord record, JobRow row, List<Problem> problems, KeyScan.@Nullable Sum keyed) {
+record JobCheck(
+        JobStatus status,
+        JobRecord record,
+        JobRow row,
+        List<Problem> problems,
+        KeyScan.@Nullable Sum keyed,
+        long unfinished) {
 
     static JobCheck of(JobCondition job) {
         String name = job.status().name();
@@ -34,7 +42,7 @@ record JobCheck(JobStatus status, JobRecord record, JobRow row, List<Problem> pr
         if (row.isIn(JobState.PAUSED)) {
             problems.add(paused(name));
         }
-        return new JobCheck(job.status(), job.record(), row, problems, null);
+        return new JobCheck(job.status(), job.record(), row, problems, null, 0);
     }
 
     /** A keyed job has the problems of its keys and of its supplier. */
@@ -56,7 +64,20 @@ record JobCheck(JobStatus status, JobRecord record, JobRow row, List<Problem> pr
             keys.sorted().forEach(first -> problems.add(paused(first.name()).times(keys.seen())));
         }
         problems.sort(Comparator.comparing(Problem::kind));
-        return new JobCheck(keyed.status(), record, keyed.row(), problems, keyed);
+        return new JobCheck(keyed.status(), record, keyed.row(), problems, keyed, 0);
+    }
+
+    /** Unfinished times are a problem of their own once no failure stands for them, unless the next run follows within the hour. */
+    JobCheck with(UnfinishedReport.Sum times) {
+        List<Problem> all = new ArrayList<>(problems);
+        boolean isReported = row.isIn(JobState.FAILED) || row.isIn(JobState.MISSED);
+        if (times.infrequent() > 0 && !isReported && row.state() != JobState.UNDECLARED) {
+            String message = (times.count() == 1 ? "1 earlier time is" : times.count() + " earlier times are")
+                    + " unfinished. Use rerun-unfinished or dismiss-unfinished";
+            all.add(Problem.of(Kind.JOB_UNFINISHED, Severity.WARNING, message, null)
+                    .onJob(KeyNames.jobOf(status.name()), KeyNames.keyOf(status.name()), null));
+        }
+        return new JobCheck(status, record, row, all, keyed, times.count());
     }
 
     private static Problem problem(JobProblem reported, String name) {

@@ -59,7 +59,8 @@ final class JobPages {
             @Nullable Run lastRun,
             List<Run> runs,
             List<Passed> passed,
-            @Nullable Keys keys) {}
+            @Nullable Keys keys,
+            long unfinished) {}
 
     /** See {@link JobWait}. */
     @StableJson
@@ -217,7 +218,8 @@ final class JobPages {
                 Timeline.lastRun(ran),
                 Timeline.runs(ran, maxRuns, detailed),
                 Timeline.passed(passed, maxRanges, detailed),
-                keys == null ? null : describe(keys));
+                keys == null ? null : describe(keys),
+                job.unfinished());
     }
 
     private List<Timeline> timelines(KeyScan.Sum keyed, ToLongFunction<JobRow> time, int limit) {

@@ -60,6 +60,7 @@ public final class JobScan {
         return node.keyedJob(job.name())
                 .map(report -> JobCheck.ofKeyed(record, report.sum()))
                 .orElseGet(() -> JobCheck.of(
-                        JobCondition.of(job, record, runsElsewhere, node.clock().millis())));
+                        JobCondition.of(job, record, runsElsewhere, node.clock().millis())))
+                .with(node.unfinished().sum(job.name()));
     }
 }

@@ -5,8 +5,10 @@ import io.omnipaxos.internal.overview.Nodes.Member;
 import io.omnipaxos.internal.overview.Problem.Kind;
 import io.omnipaxos.internal.overview.Problem.Severity;
 import io.omnipaxos.node.NodeStatus;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +71,18 @@ final class NodeProblems {
 
     static Problem cluster(Severity severity, String message, @Nullable Node node) {
         return Problem.of(Kind.CLUSTER, severity, message, null).onNode(node);
+    }
+
+    static Optional<Problem> ofStandby(Member member) {
+        return Optional.ofNullable(member.standby())
+                .map(standby -> Problem.of(
+                                Kind.NODE_STANDBY,
+                                Severity.WARNING,
+                                standby.workLeft()
+                                        ? "it is on standby until it is resumed or restarted"
+                                        : "it is on standby, but has work that is running, or that no other node can take",
+                                Instant.parse(standby.since()))
+                        .onNode(new Node(member.pid(), member.name())));
     }
 
     static Problem ofComponent(ComponentProblem component, Node self) {

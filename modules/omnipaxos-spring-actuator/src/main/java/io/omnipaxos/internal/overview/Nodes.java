@@ -4,6 +4,7 @@ import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.directory.NodeInfo;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.service.job.RunRecord;
+import io.omnipaxos.spring.node.Standby;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ record Nodes(NodeDirectory directory) {
     /**
      * @param version the version of this library
      * @param reachable whether this node's last attempt to reach it succeeded; always true in database mode
+     * @param standby null unless it is on standby
      */
     @StableJson
     record Member(
@@ -24,7 +26,12 @@ record Nodes(NodeDirectory directory) {
             @Nullable String applicationVersion,
             @Nullable String startedAt,
             @Nullable String uptime,
-            boolean reachable) {}
+            boolean reachable,
+            @Nullable OnStandby standby) {}
+
+    /** See {@link Standby.Node}. */
+    @StableJson
+    record OnStandby(String since, boolean workLeft) {}
 
     Node of(long pid) {
         return new Node(
@@ -50,7 +57,7 @@ record Nodes(NodeDirectory directory) {
         return recordedName == null || recordedName.isEmpty() ? of(pid) : new Node(pid, recordedName);
     }
 
-    List<Member> members(NodeStatus status, boolean embedded, Instant now) {
+    List<Member> members(NodeStatus status, boolean embedded, List<Standby.Node> standby, Instant now) {
         return status.configuration().nodes().stream()
                 .sorted()
                 .map(pid -> {
@@ -66,7 +73,12 @@ record Nodes(NodeDirectory directory) {
                             info.map(NodeInfo::applicationVersion).orElse(null),
                             Texts.time(started),
                             reachable ? Texts.age(started, now) : null,
-                            reachable);
+                            reachable,
+                            standby.stream()
+                                    .filter(node -> node.pid() == pid)
+                                    .map(node -> new OnStandby(node.since().toString(), node.workLeft()))
+                                    .findAny()
+                                    .orElse(null));
                 })
                 .toList();
     }

@@ -12,6 +12,7 @@ import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.NodeStatus;
+import io.omnipaxos.spring.node.Standby;
 import io.omnipaxos.spring.scheduling.JobStatus;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import java.time.Clock;
@@ -52,6 +53,7 @@ public final class Overview {
             Supplier<List<ComponentProblem>> components,
             Supplier<List<TaskStatus>> tasks,
 
+            Supplier<List<Standby.Node>> standby,
             boolean writable,
             Clock clock) {}
 
@@ -148,13 +150,14 @@ public final class Overview {
                         case "job" -> recordedJobs().details(query);
                         case "keys" -> recordedJobs().keys(query);
                         case "causes" -> CausePages.read(sources.jobs(), query);
+                        case "unfinished" -> UnfinishedPages.read(sources.jobs(), query);
                         case "names" -> names.read(query, nodes);
                         case "locks" -> locks.read(query, nodes);
                         case "run-once" -> runOnce.read(query);
                         default ->
                             throw new RefusedReadException(
                                     404,
-                                    "there is no such path: read overview, jobs, job, keys, causes, names, locks or run-once");
+                                    "there is no such path: read overview, jobs, job, keys, causes, unfinished, names, locks or run-once");
                     });
         } catch (RefusedReadException refused) {
             return refused.reply();
@@ -182,13 +185,15 @@ public final class Overview {
         Node self = nodes.of(status.pid());
         Leader leader = status.leader();
         SessionStatus session = sources.coordinator().status();
-        List<Member> members = nodes.members(status, sources.embedded(), now);
+        List<Member> members =
+                nodes.members(status, sources.embedded(), sources.standby().get(), now);
         List<JobCheck> checked = jobScan == null ? List.of() : jobScan.all();
 
         ProblemList problems = new ProblemList(MAX_PROBLEMS);
         NodeProblems.ofCluster(status, sources.embedded(), members, session.problem(), self)
                 .forEach(problems::add);
 
+        members.forEach(member -> NodeProblems.ofStandby(member).ifPresent(problems::add));
         sources.components().get().forEach(component -> problems.add(NodeProblems.ofComponent(component, self)));
         checked.forEach(job -> job.problems().forEach(problems::add));
         runOnce.problems().forEach(problems::add);

@@ -17,6 +17,7 @@ public final class OverviewHints implements RuntimeHintsRegistrar {
                 Page.class,
                 JobPages.Details.class,
                 CausePages.Cause.class,
+                UnfinishedPages.Times.class,
                 NamePages.Name.class,
                 LockPages.LockPage.class,
                 RunOncePages.RunOnce.class,

@@ -15,11 +15,19 @@ record Page<T>(int total, int offset, int limit, List<T> items) {
 
     /** @param order must have no ties, so that each item is on one page */
     static <T> Page<T> of(Stream<T> matches, Comparator<? super T> order, Query query) {
-        int limit = query.number("limit", DEFAULT_LIMIT, 1, MAX_LIMIT);
-        int offset = query.number("offset", 0, 0, MAX_OFFSET);
+        int limit = limit(query);
+        int offset = offset(query);
         Top<T> top = Top.of(matches, offset + limit, order);
         return new Page<>(
                 top.seen(), offset, limit, top.sorted().stream().skip(offset).toList());
+    }
+
+    static int limit(Query query) {
+        return query.number("limit", DEFAULT_LIMIT, 1, MAX_LIMIT);
+    }
+
+    static int offset(Query query) {
+        return query.number("offset", 0, 0, MAX_OFFSET);
     }
 
     <R> Page<R> map(Function<T, R> mapper) {

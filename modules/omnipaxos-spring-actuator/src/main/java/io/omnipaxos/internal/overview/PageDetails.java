@@ -17,7 +17,8 @@ public final class PageDetails {
     private static final String HIDDEN = "(hidden)";
     private static final String NOTICE =
             "keys and messages are shown only to authenticated users, unless omnipaxos.dashboard.show-details is always";
-    private static final Set<String> SECTIONS_WITHOUT_KEYS = Set.of("overview", "jobs", "job", "names", "run-once");
+    private static final Set<String> SECTIONS_WITHOUT_KEYS =
+            Set.of("overview", "jobs", "job", "unfinished", "names", "run-once");
     private static final Pattern EXCEPTION = Pattern.compile("[\\w.$]*(Exception|Error)\\b");
     private static final Json JSON = Json.plain();
     private static final Json.Mapping<Object> TREE = JSON.mapping(Object.class);

@@ -57,12 +57,14 @@ record Problem(
         JOB_HUNG,
         JOB_OVERDUE,
         JOB_MISSED,
+        JOB_UNFINISHED,
         SUPPLIER_FAILING,
         KEY_INVALID,
         LISTENER_FAILED,
         RUN_ONCE_UNFINISHED,
         LOCK_STUCK,
         LISTENER_STOPPED,
+        NODE_STANDBY,
         JOB_PAUSED;
 
         @JsonValue

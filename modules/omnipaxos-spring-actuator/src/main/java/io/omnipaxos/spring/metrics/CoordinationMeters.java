@@ -11,6 +11,9 @@ import io.omnipaxos.internal.overview.StuckLocks;
 import io.omnipaxos.internal.tenure.LeadershipView;
 import io.omnipaxos.leadership.NameStatus;
 import io.omnipaxos.spring.NamedLeaderChangedEvent;
+import io.omnipaxos.spring.node.Standby;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +36,7 @@ public final class CoordinationMeters implements SmartLifecycle {
     private final Set<String> names = new HashSet<>();
 
     private @Nullable StuckLocks stuckLocks;
+    private @Nullable Standby standby;
 
     /**
      * For the library only.
@@ -46,7 +50,8 @@ public final class CoordinationMeters implements SmartLifecycle {
 
     /** Also reaches a bean that the application has defined itself. */
     @Autowired(required = false)
-    synchronized void connect(StuckLocks omniPaxosStuckLocks) {
+    synchronized void connect(StuckLocks omniPaxosStuckLocks, Standby omniPaxosStandby) {
+        this.standby = omniPaxosStandby;
         this.stuckLocks = omniPaxosStuckLocks;
     }
 
@@ -59,6 +64,12 @@ public final class CoordinationMeters implements SmartLifecycle {
         if (stuckLocks != null) {
             register(stuckLocks);
         }
+        if (standby != null) {
+            meters.add(Gauge.builder("omnipaxos.standby", standby, CoordinationMeters::secondsOnStandby)
+                    .description("For how long this node has been on standby, or 0")
+                    .baseUnit("seconds")
+                    .register(registry));
+        }
         long before = coordinator.status().sessionsLost();
         meters.add(FunctionCounter.builder(
                         "omnipaxos.sessions.lost",
@@ -67,6 +78,15 @@ public final class CoordinationMeters implements SmartLifecycle {
                 .description("Sessions of this node that ended unplanned, with their names and locks")
                 .register(registry));
         coordinator.leaderships().status().stream().filter(NameStatus::declared).forEach(name -> register(name.name()));
+    }
+
+    /** At least one, because the time comes from the clock of the node that took the request. */
+    private static double secondsOnStandby(Standby standby) {
+        return standby.nodes().stream()
+                .filter(node -> node.pid() == standby.ownPid())
+                .mapToLong(node -> Math.max(
+                        1, Duration.between(node.since(), Instant.now()).toSeconds()))
+                .sum();
     }
 
     private void gauge(String name, String description, ToIntFunction<SessionStatus> value) {

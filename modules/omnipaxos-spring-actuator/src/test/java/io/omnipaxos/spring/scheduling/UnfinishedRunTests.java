@@ -387,7 +387,7 @@ class UnfinishedRunTests {
         assertThat(seen).allSatisfy(status -> {
             assertThat(status.problem().reason()).isEqualTo(JobProblem.Reason.WAITING_FOR_NODE);
             assertThat(status.overdue()).isZero();
-            assertThat(JobDescription.of(status).waitingFor())
+            assertThat(JobDescription.of(status, second.jobs).waitingFor())
                     .isEqualTo(new JobDescription.WaitDescription(
                             first.pid, SimulatedNode.NAME, false, "2027-01-01T00:11:00Z"));
         });
