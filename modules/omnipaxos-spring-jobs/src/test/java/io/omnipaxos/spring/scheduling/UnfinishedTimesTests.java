@@ -115,6 +115,18 @@ class UnfinishedTimesTests {
     }
 
     @Test
+    void timesThatAWrongClockHasMissedAreListedOnlyIfTheyArePast() {
+        cluster.crash(lead(node()));
+        cluster.pass("2M");
+        cluster.crash(lead(cluster.node().clock(Duration.ofHours(2)).cron(EACH_MINUTE)));
+
+        SimulatedNode leader = lead(node());
+
+        assertThat(listed(leader)).containsExactly("00:01 MISSED", "00:02 MISSED");
+        assertThat(leader.jobs.unfinished(JOB).count()).isEqualTo(2);
+    }
+
+    @Test
     void extraRunsAndPeriodsAreNotListed() {
         SimulatedNode leader = lead(cluster.node().cron("0 0 0 1 6 *").fixedRate(Duration.ofMinutes(1), Duration.ZERO));
         leader.work = UnfinishedTimesTests::fail;

@@ -103,6 +103,10 @@ final class OpenTimeTable {
         if (command instanceof Advance advance && advance.passed() != null) {
             times = passed(times, advance.passed(), after, index);
         }
+        if (command instanceof Advance advance && advance.to() < advance.from()) {
+            // A clock was ahead, so these times are still to come.
+            times = times.rewound(advance.schedule(), advance.to(), key -> schedules.nextTime(name, after, key));
+        }
         for (RunRecord run : before.runs()) {
             Outcome outcome = newOutcome(run, command);
             if (outcome != null) {

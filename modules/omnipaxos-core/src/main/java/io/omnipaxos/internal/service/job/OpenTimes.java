@@ -66,20 +66,27 @@ public record OpenTimes(List<Range> ranges, long dropped, long lastSuccess) {
             if (time != first && time != last && (next == null || next.applyAsLong(time - 1) != time)) {
                 return List.of(this);
             }
+            long following = next == null ? Math.max(last, time + 1) : next.applyAsLong(time);
+            List<Range> parts = new ArrayList<>(before(time, cron));
+            if (following <= last) {
+                parts.add(part(following, last, count - 1 - parts.stream().mapToLong(Range::count).sum()));
+            }
+            return List.copyOf(parts);
+        }
+
+        private List<Range> before(long time, Function<String, @Nullable LongUnaryOperator> cron) {
+            if (time > last) {
+                return List.of(this);
+            }
             LongSummaryStatistics earlier = times(cron)
                     .takeWhile(other -> other < time)
                     .limit(MAX_COUNTED)
                     .summaryStatistics();
-            long following = next == null && time < last ? last : next == null ? last + 1 : next.applyAsLong(time);
-            List<Range> parts = new ArrayList<>();
-            if (earlier.getCount() > 0) {
-                long end = earlier.getCount() < MAX_COUNTED ? earlier.getMax() : time - 1;
-                parts.add(part(first, end, following > last ? count - 1 : earlier.getCount()));
+            if (earlier.getCount() == 0) {
+                return List.of();
             }
-            if (following <= last) {
-                parts.add(part(following, last, count - 1 - earlier.getCount()));
-            }
-            return List.copyOf(parts);
+            long end = earlier.getCount() < MAX_COUNTED ? earlier.getMax() : time - 1;
+            return List.of(part(first, end, time == last ? count - 1 : earlier.getCount()));
         }
 
         private Range part(long from, long to, long times) {
@@ -123,12 +130,18 @@ public record OpenTimes(List<Range> ranges, long dropped, long lastSuccess) {
     }
 
     OpenTimes without(long time, Function<String, @Nullable LongUnaryOperator> cron) {
-        return new OpenTimes(
-                ranges.stream()
-                        .flatMap(range -> range.without(time, cron).stream())
-                        .toList(),
-                dropped,
-                lastSuccess);
+        return replace(range -> range.without(time, cron));
+    }
+
+    /** Removes the missed times of a schedule that follow its cursor. */
+    OpenTimes rewound(String schedule, long cursor, Function<String, @Nullable LongUnaryOperator> cron) {
+        return replace(range -> range.outcome() == null && range.schedule().equals(schedule)
+                ? range.before(cursor + 1, cron)
+                : List.of(range));
+    }
+
+    private OpenTimes replace(Function<Range, List<Range>> parts) {
+        return new OpenTimes(ranges.stream().map(parts).flatMap(List::stream).toList(), dropped, lastSuccess);
     }
 
     OpenTimes drop(Predicate<Range> test) {
