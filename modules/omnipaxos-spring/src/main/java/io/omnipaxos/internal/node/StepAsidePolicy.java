@@ -35,6 +35,10 @@ final class StepAsidePolicy {
 
     private boolean healthy = true;
     private boolean standby;
+
+    /** Whether the node has led since its standby began. One that leads as a last resort would hand over to another such node. */
+    private boolean leaves;
+
     private long sincePassed;
     private long passed;
     private Leader leader = Leader.NONE;
@@ -56,6 +60,7 @@ final class StepAsidePolicy {
     }
 
     void setStandby(boolean onStandby) {
+        leaves = onStandby && (leaves || !standby);
         standby = onStandby;
     }
 
@@ -67,12 +72,13 @@ final class StepAsidePolicy {
         count(check);
         unchanged = !stepsAside() ? 0 : known == leader ? unchanged + 1 : 1;
         leader = known;
+        leaves &= known == Leader.THIS_NODE;
         if (!stepsAside()) {
             return Decision.CANDIDATE;
         }
         return switch (known) {
             // When a shared dependency fails, the others withdraw during the grace, and the leadership stays here.
-            case THIS_NODE -> standby || unchanged > grace ? Decision.OFFER_LEADERSHIP : Decision.CANDIDATE;
+            case THIS_NODE -> leaves || unchanged > grace ? Decision.OFFER_LEADERSHIP : Decision.CANDIDATE;
             case ANOTHER_NODE -> Decision.NO_CANDIDATE;
             case NONE -> unchanged > grace ? Decision.CANDIDATE : Decision.NO_CANDIDATE;
         };

@@ -43,6 +43,14 @@ class StepAsidePolicyTests {
     }
 
     @Test
+    void aNodeOnStandbyThatHasTakenOverWaitsForTheOthersToWithdraw() {
+        policy.setStandby(true);
+        decisions("++++", Leader.NONE);
+
+        assertThat(decisions("++++", Leader.THIS_NODE)).isEqualTo("CCOO");
+    }
+
+    @Test
     void lastResortWithdrawsWhenAnotherNodeLeads() {
         decisions("------", Leader.ANOTHER_NODE);
 
