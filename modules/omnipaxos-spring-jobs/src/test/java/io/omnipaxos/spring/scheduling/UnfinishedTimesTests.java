@@ -127,6 +127,31 @@ class UnfinishedTimesTests {
     }
 
     @Test
+    void timesThatRerunsDisplaceAreListedButThoseOfASlowRunAreNot() {
+        SimulatedNode leader = failFiveTimesAndSucceed();
+        leader.work = () -> {
+            leader.work = () -> {};
+            cluster.pass("150S");
+        };
+        cluster.pass("1M");
+        assertThat(cluster.record().totals().skipped()).isPositive();
+        assertThat(listed(leader)).hasSize(5);
+        long skipped = cluster.record().totals().skipped();
+        leader.work = () -> {
+            if (ScheduledRun.current().orElseThrow().scheduledTime().isBefore(at("00:06"))) {
+                cluster.pass("50S");
+            }
+        };
+
+        CompletableFuture<Integer> requested = leader.jobs.rerunUnfinished(JOB);
+        cluster.pass("10M");
+
+        assertThat(requested).isCompletedWithValue(5);
+        long displaced = cluster.record().totals().skipped() - skipped;
+        assertThat(listed(leader)).isNotEmpty().hasSize((int) displaced).allMatch(time -> time.endsWith("MISSED"));
+    }
+
+    @Test
     void extraRunsAndPeriodsAreNotListed() {
         SimulatedNode leader = lead(cluster.node().cron("0 0 0 1 6 *").fixedRate(Duration.ofMinutes(1), Duration.ZERO));
         leader.work = UnfinishedTimesTests::fail;

@@ -81,7 +81,7 @@ final class OpenTimeTable {
     void addHistory(String name, JobRecord record) {
         OpenTimes times = OpenTimes.NONE;
         for (PassedTimes passed : record.passedTimes()) {
-            times = passed(times, passed, record, 0);
+            times = passed.reason().isMissed() ? passed(times, passed, record, 0) : times;
         }
         for (RunRecord run : record.runs()) {
             times = ended(name, times, run.claim(), Outcome.RUNNING, run.outcome(), record, 0);
@@ -135,10 +135,21 @@ final class OpenTimeTable {
     }
 
     private static OpenTimes passed(OpenTimes times, PassedTimes passed, JobRecord record, long index) {
-        String cron = passed.reason().isMissed() && passed.count() > 0 ? cronKey(passed.schedule(), record) : null;
+        boolean isOpen = passed.count() > 0 && (passed.reason().isMissed() || isDisplaced(passed, record));
+        String cron = isOpen ? cronKey(passed.schedule(), record) : null;
         return cron == null
                 ? times
                 : times.plus(new Range(cron, passed.first(), passed.last(), passed.count(), null, index));
+    }
+
+    /** An operator's reruns go before the due times. Making up for one time must not silently cost another. */
+    private static boolean isDisplaced(PassedTimes skipped, JobRecord record) {
+        return (skipped.reason() == PassedTimes.Reason.PREVIOUS_RUN
+                        || skipped.reason() == PassedTimes.Reason.SCHEDULER_BUSY)
+                && record.runs().stream()
+                        .filter(run -> run.claim().trigger() == Trigger.MANUAL_RERUN)
+                        .anyMatch(run ->
+                                run.isRunning() || run.claim().startedAt() + run.durationMillis() >= skipped.first());
     }
 
     private OpenTimes ended(
