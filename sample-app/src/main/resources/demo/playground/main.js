@@ -1,16 +1,11 @@
 import { Cluster, ballotOf } from './cluster.js';
-import { PRESETS } from './presets.js';
+import { ELECTIONS } from './elections.js';
+import { PRESETS, presetOf } from './presets.js';
 import { FRAME_MILLIS, Run } from './run.js';
 import { Scenario, fromHash, toHash } from './scenario.js';
 import { setText } from './svg.js';
 import { Timeline } from './timeline.js';
 
-const ELECTIONS = {
-  ballot: 'Ballot Leader Election',
-  raft: 'Raft',
-  'raft-checked': 'Raft with pre-vote and check-quorum',
-  epoch: 'Epoch voting',
-};
 const KINDS = {
   heartbeat: 'heartbeats', lease: 'lease', request: 'vote requests', vote: 'votes', prepare: 'prepare', promise: 'promise',
   accept: 'accept and decide', other: 'other',
@@ -27,10 +22,12 @@ let lastTick = null;
 class Panel {
 
   constructor(election) {
+    const { title, description } = ELECTIONS[election];
     this.election = election;
     this.element = byId('stage-template').content.firstElementChild.cloneNode(true);
-    this.field('title').textContent = ELECTIONS[election];
-    this.field('cluster').setAttribute('aria-label', `Cluster with ${ELECTIONS[election]}`);
+    this.field('title').textContent = title;
+    this.field('description').textContent = description.join('\n');
+    this.field('cluster').setAttribute('aria-label', `Cluster with ${title}`);
     this.cluster = new Cluster(this.field('cluster'), {
       node: (pid, tool) => clickNode(this, pid, tool ?? byId('node-tool').value),
       link: (a, b, isOtherWay) => clickLink(this, a, b, isOtherWay),
@@ -64,6 +61,7 @@ class Panel {
       : believers.length === 1 ? `Node ${believers[0]} is elected.`
       : `${believers.length} nodes are elected: ${believers.join(' and ')}.`;
     setText(this.field('summary'), `${elected} ${leader ? `Node ${leader.pid} holds the lease and may act.` : 'No node may act.'}`);
+    setText(this.field('reason'), frame.reason);
     this.field('summary').classList.toggle('led', Boolean(leader));
     if (this.field('table').closest('details').open) {
       this.#showTable(frame);
@@ -95,6 +93,11 @@ function showProblem(text) {
   setText(byId('problem'), text ?? '');
 }
 
+function showPreset(chosen) {
+  byId('preset').value = chosen?.id ?? '';
+  setText(byId('watch'), chosen?.watch ?? 'Compare which nodes reach a quorum, and how long each algorithm leaves the cluster without a leader.');
+}
+
 /** Everything anew from a state: scenario, elections and time. */
 function open(next) {
   state = next;
@@ -110,6 +113,7 @@ function open(next) {
 /** The same panels with what the scenario is now. */
 function run() {
   showProblem(null);
+  showPreset(presetOf(state.scenario));
   byId('nodes').value = state.scenario.nodes;
   byId('seed').value = state.scenario.settings.get('seed') ?? 0;
   setText(byId('plan'), state.scenario.toString());
@@ -121,7 +125,6 @@ function act(...words) {
   // A frame shows what was done up to its moment, and the first one nothing: so it is done at the next.
   state.time = Math.max(FRAME_MILLIS, FRAME_MILLIS * Math.ceil(state.time / FRAME_MILLIS));
   state.scenario = state.scenario.plus(state.time, ...words);
-  byId('preset').value = '';
   run();
 }
 
@@ -182,7 +185,6 @@ function step() {
 function preset(id) {
   const chosen = PRESETS.find(each => each.id === id);
   open({ scenario: new Scenario(chosen.plan), elections: [...chosen.elections], time: chosen.time });
-  byId('preset').value = id;
 }
 
 function option(value, text) {
@@ -190,8 +192,8 @@ function option(value, text) {
 }
 
 byId('preset').append(option('', 'Custom'), ...PRESETS.map(each => option(each.id, each.title)));
-byId('left').append(...known.map(each => option(each, ELECTIONS[each])));
-byId('right').append(option('', 'None'), ...known.map(each => option(each, ELECTIONS[each])));
+byId('left').append(...known.map(each => option(each, ELECTIONS[each].title)));
+byId('right').append(option('', 'None'), ...known.map(each => option(each, ELECTIONS[each].title)));
 byId('kinds').append(...Object.entries(KINDS).map(([kind, text]) => {
   const line = document.createElement('li');
   const dot = document.createElement('i');
@@ -206,7 +208,6 @@ for (const name of ['nodes', 'seed']) {
   byId(name).addEventListener('change', event => {
     if (event.target.value !== '' && event.target.checkValidity()) {
       open({ ...state, scenario: state.scenario.with(name, event.target.value), time: 0 });
-      byId('preset').value = '';
     }
   });
 }
@@ -248,7 +249,6 @@ byId('open').addEventListener('change', async event => {
     const scenario = new Scenario(await file.text());
     const election = scenario.settings.get('election');
     open({ scenario, elections: known.includes(election) ? [election] : [state.elections[0]], time: 0 });
-    byId('preset').value = '';
   }
 });
 document.addEventListener('keydown', event => {
@@ -261,14 +261,12 @@ window.addEventListener('hashchange', () => {
   const shared = fromHash(location.hash, known);
   if (shared) {
     open(shared);
-    byId('preset').value = '';
   }
 });
 
 const shared = fromHash(location.hash, known);
 if (shared) {
   open(shared);
-  byId('preset').value = '';
 } else {
   preset('constrained');
   play(!matchMedia('(prefers-reduced-motion: reduce)').matches);

@@ -75,6 +75,19 @@ final class Grants {
         }
     }
 
+    /**
+     * Returns the ballot of a node's grant, or null if the grant has ended or was released.
+     *
+     * @param nanos of that node's clock
+     */
+    @Nullable
+    Ballot running(long pid, long nanos) {
+        Grant grant = grants.get(pid);
+        return grant != null && nanos < grant.untilNanos() && !released.contains(grant.ballot())
+                ? grant.ballot()
+                : null;
+    }
+
     /** The node's disk was replaced: it has forgotten what it granted, and takes part in nothing it granted in. */
     void forgotten(long pid) {
         grants.remove(pid);

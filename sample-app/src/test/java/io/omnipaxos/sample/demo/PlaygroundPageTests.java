@@ -3,11 +3,13 @@ package io.omnipaxos.sample.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.node.ElectionAlgorithm;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -97,6 +99,9 @@ class PlaygroundPageTests {
 
         assertThat(words(0)).isEqualTo("Node 2 is elected. Node 2 holds the lease and may act.");
         assertThat(words(1)).endsWith("No node may act.");
+        assertThat(texts("[data-reason]"))
+                .startsWith("Node 2 leads because it reaches a quorum")
+                .contains("Node 2 cannot win, because its log is behind that of nodes 1, 3 and 4.");
         assertThat(browser.errors()).isEmpty();
     }
 
@@ -180,7 +185,7 @@ class PlaygroundPageTests {
 
         await().atMost(PATIENCE).until(() -> words(0).endsWith("may act.") && words(1).endsWith("may act."));
 
-        assertThat(browser.isOnFirstScreen(".cluster, .timeline, #play")).isTrue();
+        assertThat(browser.isOnFirstScreen(".cluster, .timeline, #play, #watch, .description, .reason")).isTrue();
         assertThat(browser.evaluate("document.querySelector('h1').textContent")).isEqualTo("OmniPaxos for Spring Boot");
         assertThat(browser.evaluate("document.getElementById('stages').textContent"))
                 .contains("vote for 1 (term ")
@@ -195,6 +200,38 @@ class PlaygroundPageTests {
                 .until(() -> browser.evaluate("document.querySelectorAll('.node-mark').length")
                         .equals("3"));
         assertThat(browser.errors()).isEmpty();
+    }
+
+    @Test
+    void everyPresetSaysWhatToWatch() throws Exception {
+        visitFirstPreset();
+        List<String> hints = new ArrayList<>();
+
+        for (String preset : options("preset")) {
+            choose("preset", preset);
+            assertThat(value("preset")).isEqualTo(preset);
+            hints.add(texts("#watch"));
+        }
+
+        assertThat(hints).hasSizeGreaterThan(1).doesNotHaveDuplicates().doesNotContain("");
+    }
+
+    @Test
+    void everyAlgorithmHasADescriptionOfTwoLines() throws Exception {
+        browser.resize(1366, 768);
+        visitFirstPreset();
+        List<String> descriptions = new ArrayList<>();
+
+        for (String algorithm : options("left")) {
+            choose("left", algorithm);
+            descriptions.add(texts(".stage:first-child .description"));
+            assertThat(browser.evaluate("(text => Math.round(text.offsetHeight / parseFloat(getComputedStyle(text).lineHeight)))"
+                            + "(document.querySelector('.description'))"))
+                    .as(algorithm)
+                    .isEqualTo("2");
+        }
+
+        assertThat(descriptions).hasSameSizeAs(ElectionAlgorithm.values()).doesNotHaveDuplicates();
     }
 
     private static String plan(String left, String right, long time, String plan) {
@@ -212,6 +249,29 @@ class PlaygroundPageTests {
     private void visit(String hash) throws Exception {
         browser.command("Page.navigate", Map.of("url", "about:blank"));
         browser.command("Page.navigate", Map.of("url", "http://127.0.0.1:" + port + "/playground/index.html" + hash));
+    }
+
+    private void visitFirstPreset() throws Exception {
+        visit("");
+        awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
+    }
+
+    private void choose(String field, String value) throws Exception {
+        browser.evaluate("(field => { field.value = '%s'; field.dispatchEvent(new Event('change')); })(document.getElementById('%s'))"
+                .formatted(value, field));
+    }
+
+    private String value(String field) throws Exception {
+        return browser.evaluate("document.getElementById('" + field + "').value");
+    }
+
+    private List<String> options(String field) throws Exception {
+        return List.of(browser.evaluate("[...document.getElementById('" + field + "').options].map(each => each.value).filter(Boolean).join()")
+                .split(",", -1));
+    }
+
+    private String texts(String selector) throws Exception {
+        return browser.evaluate("[...document.querySelectorAll('" + selector + "')].map(each => each.textContent).join('|')");
     }
 
     private void awaitWords(int panel, String words) {

@@ -3,6 +3,7 @@ package io.omnipaxos.sample.demo.playground;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.election.Election;
 import io.omnipaxos.internal.election.TermBallots;
+import io.omnipaxos.internal.election.VotingElection;
 import io.omnipaxos.node.ElectionAlgorithm;
 import io.omnipaxos.node.Elections;
 import io.omnipaxos.node.NodeSettings;
@@ -32,12 +33,22 @@ final class Believers implements Elections {
 
     /** Whether the election of a node says that this very node leads, whatever the lease says. */
     boolean believesToLead(long pid) {
+        return leaderOf(pid).pid() == pid;
+    }
+
+    /** Returns the ballot of the leader that a node's election considers to be working, or {@link Ballot#NONE}. */
+    Ballot leaderOf(long pid) {
         Election election = elections.get(pid);
         if (election == null) {
-            return false;
+            return Ballot.NONE;
         }
         Ballot leader = election.leader();
-        return leader.pid() == pid && leader.n() > 0 && !TermBallots.isVote(leader) && election.happy();
+        return leader.n() > 0 && !TermBallots.isVote(leader) && election.happy() ? leader : Ballot.NONE;
+    }
+
+    /** Returns the term in which a node requests votes, or 0 if it is not a candidate. */
+    long candidateTerm(long pid) {
+        return elections.get(pid) instanceof VotingElection voting && voting.isCandidate() ? voting.term() : 0;
     }
 
     /** The part of the node's present wait that is over, from 0 to 1. */

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param at milliseconds from the beginning
  * @param nodes by pid
  * @param cuts directions in which nothing goes, each as two pids
+ * @param reason why a node leads, or why none does
  */
-record Frame(long at, List<Node> nodes, List<List<Long>> cuts) {
+record Frame(long at, List<Node> nodes, List<List<Long>> cuts, String reason) {
 
     /**
      * A node.

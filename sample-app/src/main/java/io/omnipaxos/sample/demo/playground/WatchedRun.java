@@ -62,12 +62,13 @@ final class WatchedRun {
         Leadership told = new Leadership(-1, List.of(), List.of());
         try {
             for (long now = 0; now <= until; now += FRAME_MILLIS) {
-                Frame frame = frame(now);
-                Leadership leadership = leadershipOf(frame);
+                List<Frame.Node> nodes =
+                        simulation.nodes().stream().map(this::node).toList();
+                Leadership leadership = leadershipOf(now, nodes);
                 boolean changed = !leadership.believers().equals(told.believers())
                         || !leadership.leaders().equals(told.leaders());
                 boolean listens = (!changed || events.tell("leadership", leadership))
-                        && (now < from || events.tell("frame", frame));
+                        && (now < from || events.tell("frame", frame(now, nodes)));
                 if (!listens) {
                     return;
                 }
@@ -85,21 +86,14 @@ final class WatchedRun {
         }
     }
 
-    private static Leadership leadershipOf(Frame frame) {
+    private static Leadership leadershipOf(long now, List<Frame.Node> nodes) {
         return new Leadership(
-                frame.at(),
-                frame.nodes().stream()
-                        .filter(Frame.Node::believes)
-                        .map(Frame.Node::pid)
-                        .toList(),
-                frame.nodes().stream()
-                        .filter(Frame.Node::leads)
-                        .map(Frame.Node::pid)
-                        .toList());
+                now,
+                nodes.stream().filter(Frame.Node::believes).map(Frame.Node::pid).toList(),
+                nodes.stream().filter(Frame.Node::leads).map(Frame.Node::pid).toList());
     }
 
-    private Frame frame(long now) {
-        List<Frame.Node> nodes = simulation.nodes().stream().map(this::node).toList();
+    private Frame frame(long now, List<Frame.Node> nodes) {
         List<List<Long>> cuts = new ArrayList<>();
         for (SimulatedNode from : simulation.nodes()) {
             for (SimulatedNode to : simulation.nodes()) {
@@ -108,7 +102,8 @@ final class WatchedRun {
                 }
             }
         }
-        return new Frame(now, nodes, cuts);
+        Explanation explanation = new Explanation(scenario.settings().election(), NodeFacts.of(simulation, believers));
+        return new Frame(now, nodes, cuts, explanation.text());
     }
 
     private Frame.Node node(SimulatedNode node) {
