@@ -1,7 +1,7 @@
 import { Cluster, ballotOf } from './cluster.js';
 import { ELECTIONS } from './elections.js';
 import { PRESETS, presetOf } from './presets.js';
-import { FRAME_MILLIS, Run } from './run.js';
+import { FRAME_MILLIS, LONGEST_MILLIS, Run } from './run.js';
 import { Scenario, fromHash, toHash } from './scenario.js';
 import { setText } from './svg.js';
 import { Timeline } from './timeline.js';
@@ -10,11 +10,19 @@ const KINDS = {
   heartbeat: 'heartbeats', lease: 'lease', request: 'vote requests', vote: 'votes', prepare: 'prepare', promise: 'promise',
   accept: 'accept and decide', other: 'other',
 };
+const NUMBER_RULES = {
+  nodes: 'The number of nodes must be a whole number from 1 to 15.',
+  seed: 'The seed must be a whole number that is not negative.',
+};
+const END_OF_RUN = `A run ends after ${LONGEST_MILLIS / 1000} s. Select an earlier time on the timeline, or reset the scenario.`;
 
 const byId = id => document.getElementById(id);
 const known = Object.keys(ELECTIONS);
 
 let state;
+/** The scenario without the faults that were added by clicks. */
+let initial;
+let inputProblem = null;
 let panels = [];
 let isPlaying = false;
 let lastTick = null;
@@ -41,17 +49,18 @@ class Panel {
 
   start() {
     this.run?.close();
-    this.run = new Run(state.scenario, this.election, state.time, showProblem);
+    this.run = new Run(state.scenario, this.election, state.time);
   }
 
   show() {
     if (this.run.frames.length === 0) {
       return;
     }
-    const frame = this.run.frameAt(state.time);
-    this.cluster.show(frame, this.run.messagesAt(state.time), state.time);
+    // Clicks refer to this frame, which stays on the screen while the next run loads.
+    this.frame = this.run.frameAt(state.time);
+    this.cluster.show(this.frame, this.run.messagesAt(state.time), state.time);
     this.timeline.show(this.run, state.time);
-    this.#showWords(frame);
+    this.#showWords(this.frame);
   }
 
   #showWords(frame) {
@@ -88,9 +97,10 @@ class Panel {
   }
 }
 
-function showProblem(text) {
+function showProblem() {
+  const text = inputProblem ?? panels.find(panel => panel.run.problem)?.run.problem ?? (state.time === LONGEST_MILLIS ? END_OF_RUN : '');
   byId('problem').hidden = !text;
-  setText(byId('problem'), text ?? '');
+  setText(byId('problem'), text);
 }
 
 function showPreset(chosen) {
@@ -98,10 +108,14 @@ function showPreset(chosen) {
   setText(byId('watch'), chosen?.watch ?? 'Compare which nodes reach a quorum, and how long each algorithm leaves the cluster without a leader.');
 }
 
-/** Everything anew from a state: scenario, elections and time. */
-function open(next) {
-  state = next;
-  showProblem(null);
+/**
+ * Everything anew from a state: scenario, elections and time.
+ *
+ * @param withoutClicks the scenario that Reset returns to
+ */
+function open(next, withoutClicks = next.scenario) {
+  state = { ...next, time: Math.min(next.time, LONGEST_MILLIS) };
+  initial = withoutClicks;
   panels.forEach(panel => panel.run?.close());
   panels = next.elections.map(election => new Panel(election));
   byId('stages').replaceChildren(...panels.map(panel => panel.element));
@@ -112,7 +126,7 @@ function open(next) {
 
 /** The same panels with what the scenario is now. */
 function run() {
-  showProblem(null);
+  inputProblem = null;
   showPreset(presetOf(state.scenario));
   byId('nodes').value = state.scenario.nodes;
   byId('seed').value = state.scenario.settings.get('seed') ?? 0;
@@ -129,14 +143,16 @@ function act(...words) {
 }
 
 function clickNode(panel, pid, tool) {
-  const node = panel.run.frameAt(state.time)?.nodes.find(each => each.pid === pid);
-  if (node) {
-    act(tool === 'crash' ? (node.state === 'down' ? 'start' : 'crash') : (node.state === 'paused' ? 'resume' : 'pause'), pid);
+  const node = panel.frame.nodes.find(each => each.pid === pid);
+  if (node.state === 'down') {
+    act('start', pid);
+  } else {
+    act(tool === 'pause' && node.state === 'paused' ? 'resume' : tool, pid);
   }
 }
 
 function clickLink(panel, a, b, isOtherWay) {
-  const isCut = (from, to) => panel.run.frameAt(state.time).cuts.some(cut => cut[0] === from && cut[1] === to);
+  const isCut = (from, to) => panel.frame.cuts.some(cut => cut[0] === from && cut[1] === to);
   if (byId('link-tool').value === 'both') {
     act(isCut(a, b) || isCut(b, a) ? 'mend-both' : 'cut-both', a, b);
   } else {
@@ -146,7 +162,7 @@ function clickLink(panel, a, b, isOtherWay) {
 }
 
 function jump(time) {
-  state.time = Math.max(0, time);
+  state.time = Math.min(Math.max(0, time), LONGEST_MILLIS);
   if (!panels.every(panel => panel.run.has(state.time))) {
     run();
   }
@@ -163,11 +179,15 @@ function play(playing) {
 function tick(now) {
   const passed = lastTick === null ? 0 : Math.min(100, now - lastTick);
   lastTick = now;
-  const next = state.time + passed * Number(byId('speed').value);
+  const next = Math.min(state.time + passed * Number(byId('speed').value), LONGEST_MILLIS);
   panels.forEach(panel => panel.run.ensure(state.time));
   if (isPlaying && panels.every(panel => panel.run.has(next))) {
     state.time = next;
+    if (next === LONGEST_MILLIS) {
+      play(false);
+    }
   }
+  showProblem();
   setText(byId('time'), `${(state.time / 1000).toFixed(2)} s`);
   panels.forEach(panel => panel.show());
   requestAnimationFrame(tick);
@@ -178,7 +198,7 @@ function step() {
   const next = panels.map(panel => panel.run.nextAfter(state.time)).filter(time => time !== null);
   if (next.length > 0) {
     // A little later, so that the message is seen.
-    state.time = Math.min(...next) + 1;
+    state.time = Math.min(Math.min(...next) + 1, LONGEST_MILLIS);
   }
 }
 
@@ -204,27 +224,24 @@ byId('kinds').append(...Object.entries(KINDS).map(([kind, text]) => {
 
 byId('controls').addEventListener('submit', event => event.preventDefault());
 byId('preset').addEventListener('change', event => event.target.value && preset(event.target.value));
-for (const name of ['nodes', 'seed']) {
-  byId(name).addEventListener('change', event => {
-    if (event.target.value !== '' && event.target.checkValidity()) {
-      open({ ...state, scenario: state.scenario.with(name, event.target.value), time: 0 });
+for (const [name, rule] of Object.entries(NUMBER_RULES)) {
+  byId(name).addEventListener('change', ({ target }) => {
+    if (target.value !== '' && target.checkValidity()) {
+      open({ ...state, scenario: state.scenario.with(name, target.value), time: 0 }, initial.with(name, target.value));
+    } else {
+      inputProblem = rule;
     }
   });
 }
 for (const name of ['left', 'right']) {
   byId(name).addEventListener('change', () =>
-    open({ ...state, elections: [byId('left').value, byId('right').value].filter(Boolean) }));
+    open({ ...state, elections: [byId('left').value, byId('right').value].filter(Boolean) }, initial));
 }
 byId('play').addEventListener('click', () => play(!isPlaying));
 byId('step').addEventListener('click', step);
 byId('reset').addEventListener('click', () => {
   play(false);
-  const id = byId('preset').value;
-  if (id) {
-    preset(id);
-  } else {
-    open({ ...state, time: 0 });
-  }
+  open({ ...state, scenario: initial, time: presetOf(initial)?.time ?? 0 });
 });
 byId('share').addEventListener('click', async () => {
   history.replaceState(null, '', toHash(state));
@@ -252,7 +269,7 @@ byId('open').addEventListener('change', async event => {
   }
 });
 document.addEventListener('keydown', event => {
-  if (event.key === ' ' && event.target === document.body) {
+  if (event.key === ' ' && !event.target.closest('button, input, select, summary, pre, .scroll')) {
     event.preventDefault();
     play(!isPlaying);
   }

@@ -1,19 +1,22 @@
 export const FRAME_MILLIS = 50;
+export const LONGEST_MILLIS = 600_000;
 const PART_MILLIS = 10_000;
-const LONGEST_MILLIS = 600_000;
+const RETRY_MILLIS = 1000;
 /** So long before the first moment shown, messages may have left that are still under way. */
 const BEFORE_MILLIS = 500;
 
 /** One simulated cluster, as far as the server has told it. Asks for more in time. */
 export class Run {
 
-  #source = null;
+  /** Why the run does not continue, or null. */
+  problem = null;
 
-  /** @param problem is told, in words, what cannot run or is broken */
-  constructor(scenario, election, time, problem) {
+  #source = null;
+  #retry = null;
+
+  constructor(scenario, election, time) {
     this.scenario = scenario;
     this.election = election;
-    this.problem = problem;
     this.frames = [];
     this.messages = [];
     this.leaderships = [];
@@ -51,6 +54,7 @@ export class Run {
   }
 
   close() {
+    clearTimeout(this.#retry);
     this.#source?.close();
     this.#source = null;
     this.isOver = true;
@@ -59,7 +63,7 @@ export class Run {
   #load(time) {
     const from = this.end;
     const until = Math.min(LONGEST_MILLIS, Math.ceil(Math.max(from, time) / FRAME_MILLIS) * FRAME_MILLIS + PART_MILLIS);
-    if (from >= until) {
+    if (from > until) {
       this.isOver = true;
       return;
     }
@@ -67,6 +71,7 @@ export class Run {
       plan: this.scenario.with('election', this.election).toString(), from, until })}`);
     this.#source = source;
     const leaderships = [];
+    const [frames, messages] = [this.frames.length, this.messages.length];
     const on = (name, handle) => source.addEventListener(name, event => handle(JSON.parse(event.data)));
     on('frame', frame => this.frames.push(frame));
     on('leadership', leadership => leaderships.push(leadership));
@@ -82,13 +87,21 @@ export class Run {
       this.#fail(source, `The simulator found an invariant violation at ${at} ms: ${message}`);
     });
     on('refused', ({ message }) => this.#fail(source, message));
-    source.onerror = () => this.#fail(source, 'The simulator is not responding. Check that the demo is running.');
+    source.onopen = () => { this.problem = null; };
+    source.onerror = () => {
+      // The closed source stays set, so that only the retry loads. It receives the whole part again.
+      source.close();
+      this.frames.length = frames;
+      this.messages.length = messages;
+      this.problem = 'The simulator is not responding. The run continues as soon as the demo is running again.';
+      this.#retry = setTimeout(() => this.#load(time), RETRY_MILLIS);
+    };
   }
 
   #fail(source, message) {
     this.isOver = true;
     this.#stop(source);
-    this.problem(message);
+    this.problem = message;
   }
 
   #stop(source) {

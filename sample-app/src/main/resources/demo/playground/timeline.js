@@ -1,13 +1,18 @@
+import { set } from './svg.js';
+
 const SHORTEST_MILLIS = 10_000;
+/** How far a key moves the time. */
+const KEY_MILLIS = { ArrowLeft: -100, ArrowDown: -100, ArrowRight: 100, ArrowUp: 100, PageDown: -1000, PageUp: 1000 };
 
 /** Who led when: for each node when its election said so, and when it held the lease; and when two believed it. */
 export class Timeline {
 
-  /** @param jump called with the time that was clicked */
+  /** @param jump called with the time that was selected */
   constructor(root, jump) {
     this.root = root;
     this.jump = jump;
     this.drawn = '';
+    root.addEventListener('keydown', event => this.#press(event));
   }
 
   show(run, time) {
@@ -19,6 +24,17 @@ export class Timeline {
       this.#draw(run, end);
     }
     this.cursors.forEach(cursor => { cursor.style.left = `${100 * time / end}%`; });
+    this.time = time;
+    set(this.root, { 'aria-valuenow': (time / 1000).toFixed(1), 'aria-valuemax': end / 1000 });
+  }
+
+  #press(event) {
+    const time = { Home: 0, End: this.run.frames.at(-1)?.at }[event.key] ?? this.time + KEY_MILLIS[event.key];
+    if (Number.isFinite(time) && !event.altKey && !event.ctrlKey && !event.metaKey) {
+      event.preventDefault();
+      this.time = time;
+      this.jump(time);
+    }
   }
 
   #draw(run, end) {
@@ -34,8 +50,7 @@ export class Timeline {
       mark.textContent = text;
       return mark;
     }));
-    this.root.setAttribute('role', 'img');
-    this.root.setAttribute('aria-label', inWords(run));
+    set(this.root, { role: 'slider', tabindex: 0, 'aria-label': 'Time in seconds', 'aria-description': inWords(run) });
     this.root.replaceChildren(...rows.flat(), ...two, scale);
     this.cursors = [...this.root.querySelectorAll('.now')];
   }

@@ -17,6 +17,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -106,7 +109,7 @@ class PlaygroundPageTests {
     }
 
     @Test
-    void aLinkIsCutAndTheAddressHoldsItAndResetUndoesIt() throws Exception {
+    void aLinkIsCutAndTheAddressHoldsItAndAPresetUndoesIt() throws Exception {
         visit("");
         awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
         browser.evaluate("document.getElementById('link-tool').value = 'one'");
@@ -185,7 +188,8 @@ class PlaygroundPageTests {
 
         await().atMost(PATIENCE).until(() -> words(0).endsWith("may act.") && words(1).endsWith("may act."));
 
-        assertThat(browser.isOnFirstScreen(".cluster, .timeline, #play, #watch, .description, .reason")).isTrue();
+        assertThat(browser.isOnFirstScreen(".cluster, .timeline, #play, #watch, .description, .reason"))
+                .isTrue();
         assertThat(browser.evaluate("document.querySelector('h1').textContent")).isEqualTo("OmniPaxos for Spring Boot");
         assertThat(browser.evaluate("document.getElementById('stages').textContent"))
                 .contains("vote for 1 (term ")
@@ -225,13 +229,141 @@ class PlaygroundPageTests {
         for (String algorithm : options("left")) {
             choose("left", algorithm);
             descriptions.add(texts(".stage:first-child .description"));
-            assertThat(browser.evaluate("(text => Math.round(text.offsetHeight / parseFloat(getComputedStyle(text).lineHeight)))"
-                            + "(document.querySelector('.description'))"))
+            assertThat(browser.evaluate(
+                            "(text => Math.round(text.offsetHeight / parseFloat(getComputedStyle(text).lineHeight)))"
+                                    + "(document.querySelector('.description'))"))
                     .as(algorithm)
                     .isEqualTo("2");
         }
 
         assertThat(descriptions).hasSameSizeAs(ElectionAlgorithm.values()).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aClickOnACrashedNodeStartsIt() throws Exception {
+        visit("#" + plan("ballot", "", 2000, "nodes 5\n1000 crash 3\n"));
+        await().atMost(PATIENCE).until(() -> texts(".down .name").equals("3"));
+
+        UserInput.click(browser, ".down .body");
+
+        assertThat(texts("#plan")).endsWith("2000 start 3\n");
+    }
+
+    @Test
+    void aClickDuringLoadingAppliesToTheClusterThatIsShown() throws Exception {
+        visitFirstPreset();
+
+        // The second and third click come before the simulator can respond to the first.
+        browser.evaluate("""
+                ['Link between 1 and 2', 'Link between 2 and 3', 'Node 4'].forEach(label => document
+                    .querySelector(`[aria-label^="${label}"]`).dispatchEvent(new MouseEvent('click')))
+                """);
+
+        assertThat(browser.errors()).isEmpty();
+        assertThat(texts("#plan")).contains("2800 cut-both 1 2", "2800 cut-both 2 3", "2800 crash 4");
+    }
+
+    @Test
+    void theRunContinuesWhenTheSimulatorRespondsAgain() throws Exception {
+        visitFirstPreset();
+        setOffline(true);
+        UserInput.press(browser, "[aria-label^='Node 5']", "Enter");
+        awaitProblem("The simulator is not responding");
+
+        setOffline(false);
+
+        awaitWords(0, "No node is elected. No node may act.");
+        await().atMost(PATIENCE).until(() -> texts("#problem").isEmpty());
+    }
+
+    @Test
+    void resetRemovesTheClickedFaultsAndKeepsTheChosenAlgorithm() throws Exception {
+        visitFirstPreset();
+        String preset = texts("#plan");
+        choose("right", "epoch");
+        awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
+        UserInput.click(browser, ".leads .body");
+        assertThat(value("preset")).isEmpty();
+
+        UserInput.click(browser, "#reset");
+
+        assertThat(texts("#plan")).isEqualTo(preset);
+        assertThat(value("preset")).isEqualTo("constrained");
+        assertThat(value("right")).isEqualTo("epoch");
+    }
+
+    @Test
+    void resetKeepsTheFaultsOfASharedPlanAndAChangedSeed() throws Exception {
+        visit("#" + plan("ballot", "", 2000, "seed 1\nnodes 5\n1000 crash 3\n"));
+        await().atMost(PATIENCE).until(() -> texts(".down .name").equals("3"));
+        UserInput.click(browser, ".leads .body");
+        choose("seed", "2");
+
+        UserInput.click(browser, "#reset");
+
+        assertThat(texts("#plan")).isEqualTo("seed 2\nnodes 5\n1000 crash 3\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nodes, 0, from 1 to 15", "nodes, 16, from 1 to 15", "seed, -1, not negative"})
+    void aNumberOutOfRangeGetsAMessageUntilItIsCorrected(String field, String number, String message) throws Exception {
+        visitFirstPreset();
+
+        choose(field, number);
+        awaitProblem(message);
+
+        choose(field, "3");
+        await().atMost(PATIENCE).until(() -> texts("#problem").isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {599_900, 700_000})
+    void theEndOfARunGetsAMessageAndStopsPlaying(long time) throws Exception {
+        visit("#" + plan("ballot", "", time, "nodes 1\n"));
+        awaitWords(0, "Node 1 is elected. Node 1 holds the lease and may act.");
+
+        UserInput.click(browser, "#play");
+
+        awaitProblem("A run ends after 600 s");
+        await().atMost(PATIENCE).until(() -> texts("#play").equals("Play"));
+        assertThat(seconds()).isEqualTo(600);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/playground", "/playground/"})
+    void theAddressOfTheFolderLeadsToThePageAndKeepsThePlan(String path) throws Exception {
+        browser.command(
+                "Page.navigate",
+                Map.of("url", "http://127.0.0.1:" + port + path + "#" + plan("ballot", "", 2000, "nodes 1\n")));
+
+        awaitWords(0, "Node 1 is elected. Node 1 holds the lease and may act.");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".node-mark", ".link", ".timeline"})
+    void spacePlaysInsteadOfScrolling(String focused) throws Exception {
+        visitFirstPreset();
+        browser.evaluate("addEventListener('keydown', event => window.scrolls = !event.defaultPrevented)");
+
+        UserInput.press(browser, focused, " ");
+
+        assertThat(browser.evaluate("scrolls")).isEqualTo("false");
+        assertThat(texts("#play")).isEqualTo("Pause");
+    }
+
+    @Test
+    void theKeyboardMovesAlongTheTimeline() throws Exception {
+        visitFirstPreset();
+
+        UserInput.press(browser, ".timeline", "ArrowRight");
+        assertThat(browser.evaluate("document.activeElement.role")).isEqualTo("slider");
+        await().atMost(PATIENCE).until(() -> seconds() == 2.9);
+
+        UserInput.press(browser, ".timeline", "Home");
+        await().atMost(PATIENCE).until(() -> seconds() == 0);
+        awaitWords(0, "No node is elected. No node may act.");
+        assertThat(browser.errors()).isEmpty();
     }
 
     private static String plan(String left, String right, long time, String plan) {
@@ -256,9 +388,21 @@ class PlaygroundPageTests {
         awaitWords(0, "Node 5 is elected. Node 5 holds the lease and may act.");
     }
 
+    private void setOffline(boolean isOffline) throws Exception {
+        browser.command(
+                "Network.emulateNetworkConditions",
+                Map.of("offline", isOffline, "latency", 0, "downloadThroughput", -1, "uploadThroughput", -1));
+    }
+
+    private void awaitProblem(String part) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(texts("#problem:not([hidden])")).contains(part));
+    }
+
     private void choose(String field, String value) throws Exception {
-        browser.evaluate("(field => { field.value = '%s'; field.dispatchEvent(new Event('change')); })(document.getElementById('%s'))"
-                .formatted(value, field));
+        browser.evaluate(
+                "(field => { field.value = '%s'; field.dispatchEvent(new Event('change')); })(document.getElementById('%s'))"
+                        .formatted(value, field));
     }
 
     private String value(String field) throws Exception {
@@ -266,12 +410,14 @@ class PlaygroundPageTests {
     }
 
     private List<String> options(String field) throws Exception {
-        return List.of(browser.evaluate("[...document.getElementById('" + field + "').options].map(each => each.value).filter(Boolean).join()")
+        return List.of(browser.evaluate("[...document.getElementById('" + field
+                        + "').options].map(each => each.value).filter(Boolean).join()")
                 .split(",", -1));
     }
 
     private String texts(String selector) throws Exception {
-        return browser.evaluate("[...document.querySelectorAll('" + selector + "')].map(each => each.textContent).join('|')");
+        return browser.evaluate(
+                "[...document.querySelectorAll('" + selector + "')].map(each => each.textContent).join('|')");
     }
 
     private void awaitWords(int panel, String words) {

@@ -9,6 +9,7 @@ import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.view.RedirectView;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs simulated clusters for the playground's page. */
@@ -23,6 +24,12 @@ class PlaygroundController {
 
     PlaygroundController(JsonMapper json) {
         this.json = json;
+    }
+
+    /** Spring Boot serves an index page only for the root. */
+    @GetMapping({"/playground", "/playground/"})
+    RedirectView page() {
+        return new RedirectView("/playground/index.html", true);
     }
 
     /**
