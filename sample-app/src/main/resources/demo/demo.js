@@ -2,13 +2,19 @@ import { linksOf, quorumWarning, showCluster } from './dashboard/cluster.js';
 import { colourOf } from './dashboard/lanes.js';
 import { ballot, count, element, millis, setText, span, time } from './dashboard/text.js';
 import { listen } from './events.js';
-import { addRuns, lastFailover, LEADER_TASK, showCallbacks, showMoves, showRuns } from './runs.js';
+import { addPauses, addRuns, lastFailover, LEADER_TASK, showCallbacks, showMoves, showRuns } from './runs.js';
 
 const MOST_SETTLEMENTS = 8;
 /** The job that has no name, and so runs on the cluster leader. */
 const LEADER_JOB = 'settlements';
+const LEADER_JOB_METHOD = 'settlementJob.settle';
 
 const byId = id => document.getElementById(id);
+
+/** The start of the demo whose history this page has collected. */
+let shownStart = null;
+/** The latest state of the exports since there has been a quorum. */
+let knownOutage = null;
 
 /** A duration of the endpoint. */
 const shown = duration => span(millis(duration));
@@ -20,6 +26,12 @@ function holdersOf(nodes) {
       .filter(each => each.isLeader)
       .map(({ name, fencingToken }) => ({ name, fencingToken, pid })));
   return new Map(claims.sort((one, other) => one.fencingToken - other.fencingToken).map(claim => [claim.name, claim.pid]));
+}
+
+function pausedJobsOf(nodes) {
+  return nodes.flatMap(node => node.status?.jobs ?? [])
+    .filter(job => job.paused)
+    .map(job => (job.name === LEADER_JOB_METHOD ? LEADER_JOB : job.leadership));
 }
 
 function kindOf(node, holders) {
@@ -43,7 +55,11 @@ function cardOf(pid, container, template) {
     card.id = id;
     card.setAttribute('aria-label', `Node ${pid}`);
     card.querySelector('[data-name]').textContent = `Node ${pid}`;
-    card.querySelectorAll('button').forEach(button => button.addEventListener('click', () => act('POST', `demo/nodes/${pid}/${button.dataset.action}`)));
+    card.querySelectorAll('button').forEach(button => button.addEventListener('click', () => {
+      if (button.ariaDisabled !== 'true') {
+        act('POST', `demo/nodes/${pid}/${button.dataset.action}`);
+      }
+    }));
     byId(container).append(card);
   }
   return byId(id);
@@ -73,7 +89,8 @@ function showNode(node, pids, holders, canPause) {
   setText(card.querySelector('[data-badge]'), kind.label);
   showLines(card.querySelector('[data-held]'), [...holders.keys()].filter(job => holders.get(job) === node.pid).sort());
   for (const button of card.querySelectorAll('button')) {
-    button.disabled = !isPossible(button.dataset.action, node, canPause);
+    // A disabled button would lose the focus as soon as its action takes effect.
+    button.ariaDisabled = String(!isPossible(button.dataset.action, node, canPause));
     if (!canPause && ['pause', 'resume'].includes(button.dataset.action)) {
       button.title = 'This operating system cannot pause a process';
     }
@@ -105,9 +122,12 @@ function isAvailable(node, nodes) {
     : nodes.some(other => other.status?.peers.some(peer => peer.pid === node.pid && peer.reachable)));
 }
 
+function availabilityOf(nodes) {
+  return { available: nodes.filter(node => isAvailable(node, nodes)).length, quorum: Math.floor(nodes.length / 2) + 1 };
+}
+
 function summaryOf(nodes, leader, failover) {
-  const available = nodes.filter(node => isAvailable(node, nodes)).length;
-  const quorum = Math.floor(nodes.length / 2) + 1;
+  const { available, quorum } = availabilityOf(nodes);
   if (available < quorum) {
     return nodes.filter(node => node.state === 'RUNNING').length >= quorum
       ? ['', `Waiting for a quorum of ${quorum} nodes to start …`]
@@ -160,11 +180,27 @@ function showLiveView(nodes) {
   }
 }
 
-function showOutage({ active, failed }) {
+/** A node without a quorum reports an outdated state of the exports, or none. */
+function showExports(nodes, outage) {
+  const { available, quorum } = availabilityOf(nodes);
+  knownOutage = available < quorum ? null : outage ?? knownOutage;
+  if (knownOutage) {
+    showOutage(knownOutage);
+    return;
+  }
+  const isLost = nodes.filter(node => node.state === 'RUNNING').length < quorum;
+  setText(byId('exports'), isLost ? 'No export runs without a quorum.' : 'Waiting for the nodes …');
+  byId('exports').classList.toggle('problem', isLost);
+  byId('rerun').hidden = true;
+  byId('outage').disabled = true;
+}
+
+function showOutage({ active, failed, paused, overdue }) {
   const failures = `${count(failed, 'export')} failed.`;
+  const delays = Object.entries({ paused, overdue }).filter(([, number]) => number > 0).map(([state, number]) => `${count(number, 'export')} ${state}`);
   setText(byId('exports'), active ? `The storage in Asia is down: ${failures}`
     : failed > 0 ? `The storage works, but ${failures}`
-    : 'A keyed job exports each tenant on its own schedule. All exports are OK.');
+    : `A keyed job exports each tenant on its own schedule. ${delays.join(', ') || 'All exports are OK'}.`);
   byId('exports').classList.toggle('problem', active || failed > 0);
   byId('rerun').hidden = failed === 0;
   setText(byId('rerun'), active ? 'See the cause in the live view' : 'Rerun all in the live view');
@@ -178,7 +214,13 @@ function showProblem(text) {
   setText(byId('problem'), text ?? '');
 }
 
-function show({ nodes, canPause, settlements, outage, runs, faults, now }) {
+function show({ nodes, canPause, settlements, outage, runs, faults, startedAt, now }) {
+  shownStart ??= startedAt;
+  if (startedAt !== shownStart) {
+    // A restarted demo is a new cluster, whose tokens and settlements do not continue the old ones.
+    location.reload();
+    return;
+  }
   const pids = nodes.map(node => node.pid);
   const holders = holdersOf(nodes);
   nodes.forEach(node => showNode(node, pids, holders, canPause));
@@ -187,15 +229,14 @@ function show({ nodes, canPause, settlements, outage, runs, faults, now }) {
   // Without a response from a running node, recent runs are unknown and must not appear as a gap.
   if (runs.length > 0 || nodes.every(node => node.state !== 'RUNNING')) {
     addRuns(runs);
+    addPauses(pausedJobsOf(nodes), now);
     showRuns(byId('timeline'), pids, now);
     showCallbacks(byId('callbacks'), pids);
     showMoves(byId('moves'), faults);
   }
   showSummary(...summaryOf(nodes, holders.get(LEADER_JOB), lastFailover(holders.get(LEADER_JOB), faults)));
   showSettlements(settlements);
-  if (outage) {
-    showOutage(outage);
-  }
+  showExports(nodes, outage);
   showLinks(nodes, holders);
 }
 
@@ -204,6 +245,7 @@ async function act(method, path) {
     const response = await fetch(path, { method });
     showProblem(response.ok ? null : (await response.json()).detail ?? 'The request was rejected.');
   } catch (unreachable) {
+    showProblem('The demo did not respond to this action.');
     showSilence();
   }
 }

@@ -15,6 +15,8 @@ export const LEADER_TASK = 'relay';
 
 /** The recent runs of each job, oldest first. */
 const history = new Map();
+/** The recent moments at which a job was seen to be paused. The nodes report only the current state. */
+let pauses = [];
 
 /** Merges runs into the history, which therefore outlives the nodes that reported them. */
 export function addRuns(runs) {
@@ -25,22 +27,32 @@ export function addRuns(runs) {
   }
 }
 
+export function addPauses(jobs, now) {
+  pauses = [...pauses.filter(({ at }) => at > now - 2 * RANGE_MILLIS), ...[...new Set(jobs)].map(job => ({ job, at: now }))];
+}
+
 function gapsOf(series, now, longestPause) {
   return series
     .map((before, index) => ({ before, after: series[index + 1], from: before.until, until: series[index + 1]?.from ?? now }))
     .filter(gap => gap.after || gap.until - gap.from > longestPause);
 }
 
-function showLane(lane, runs, longestPause, pids, now) {
-  const ticks = runs.map(run => ({ ...run, name: `Node ${run.pid}`, colour: colourOf(run.pid, pids) }));
-  const series = seriesOf(ticks, longestPause);
-  const gaps = gapsOf(series, now, longestPause).map(({ after, from, until }) => ({
+function describeGap(job, { after, from, until }, longestPause) {
+  const isPaused = pauses.some(pause => pause.job === job && pause.at > from && pause.at <= until);
+  const cause = isPaused ? 'paused' : until - from > longestPause ? 'outage' : '';
+  return {
     from,
     until,
-    kind: `${until - from > longestPause ? 'outage' : ''} ${after ? '' : 'open'}`,
-    label: span(until - from),
-    title: `No run for ${span(until - from)}`,
-  }));
+    kind: `${cause} ${after ? '' : 'open'}`,
+    label: isPaused ? 'paused' : span(until - from),
+    title: `No run for ${span(until - from)}${isPaused ? ', because the job was paused' : ''}`,
+  };
+}
+
+function showLane(lane, job, longestPause, pids, now) {
+  const ticks = (history.get(job) ?? []).map(run => ({ ...run, name: `Node ${run.pid}`, colour: colourOf(run.pid, pids) }));
+  const series = seriesOf(ticks, longestPause);
+  const gaps = gapsOf(series, now, longestPause).map(gap => describeGap(job, gap, longestPause));
   const { parts, description } = drawLane({ start: now - RANGE_MILLIS, now, series, gaps, ticks });
   lane.setAttribute('aria-label', description);
   lane.replaceChildren(...parts);
@@ -49,7 +61,7 @@ function showLane(lane, runs, longestPause, pids, now) {
 /** Draws a lane for each job. */
 export function showRuns(root, pids, now) {
   for (const row of root.querySelectorAll('[data-job]')) {
-    showLane(row.querySelector('.lane'), history.get(row.dataset.job) ?? [], Number(row.dataset.period) + LATE_MILLIS, pids, now);
+    showLane(row.querySelector('.lane'), row.dataset.job, Number(row.dataset.period) + LATE_MILLIS, pids, now);
   }
   root.querySelector('.scale').replaceChildren(...drawScale(now - RANGE_MILLIS, now));
 }

@@ -13,6 +13,7 @@ import tools.jackson.databind.JsonNode;
  * @param outage the response of a node to {@code GET /outage}, null if none has responded
  * @param runs the recent runs of all jobs, merged from the nodes that responded
  * @param faults the recent ones, oldest first
+ * @param startedAt epoch milliseconds at the start of this demo, whose nodes have a new log
  * @param now epoch milliseconds before the nodes were queried
  */
 record ClusterView(
@@ -22,6 +23,7 @@ record ClusterView(
         @Nullable JsonNode outage,
         List<JsonNode> runs,
         List<Fault> faults,
+        long startedAt,
         long now) {
 
     /**

@@ -35,6 +35,7 @@ class DemoController {
     private final List<NodeProcess> nodes;
     private final NodeClient client;
     private final boolean canPause = Signals.areAvailable();
+    private final long startedAt = System.currentTimeMillis();
 
     DemoController(List<NodeProcess> nodes, NodeClient client) {
         this.nodes = nodes;
@@ -57,7 +58,8 @@ class DemoController {
         for (int i = 0; i < nodes.size(); i++) {
             views.add(NodeView.of(nodes.get(i), asked.get(i).join()));
         }
-        return new ClusterView(canPause, views, newest(settled), first(outages), union(runs), List.copyOf(faults), now);
+        return new ClusterView(
+                canPause, views, newest(settled), first(outages), union(runs), List.copyOf(faults), startedAt, now);
     }
 
     /** The same as the only event of an answer, after which the page asks again. */

@@ -13,9 +13,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.Resource;
+import org.springframework.http.CacheControl;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -31,6 +35,8 @@ class LoadBalancer {
     private static final Duration ACTION_TIMEOUT = Duration.ofSeconds(15);
     private static final List<String> RESPONSE_HEADERS =
             List.of("Content-Type", "Cache-Control", "Location", "Content-Security-Policy", "X-Content-Type-Options");
+
+    private static final Resource WAITING_PAGE = new ClassPathResource("waiting.html");
 
     private final List<NodeProcess> nodes;
 
@@ -69,7 +75,19 @@ class LoadBalancer {
                 }
             }
         }
+        if (isRead && wantsPage(request)) {
+            return ResponseEntity.status(HttpStatus.BAD_GATEWAY)
+                    .contentType(MediaType.TEXT_HTML)
+                    .cacheControl(CacheControl.noStore())
+                    .body(WAITING_PAGE.getContentAsByteArray());
+        }
         throw new ResponseStatusException(HttpStatus.BAD_GATEWAY, "no node responds");
+    }
+
+    /** A browser names HTML when it navigates, but not in the requests of a script. */
+    private static boolean wantsPage(HttpServletRequest request) {
+        String accepted = request.getHeader(HttpHeaders.ACCEPT);
+        return accepted != null && accepted.contains(MediaType.TEXT_HTML_VALUE);
     }
 
     private List<NodeProcess> runningNodes(String path) {

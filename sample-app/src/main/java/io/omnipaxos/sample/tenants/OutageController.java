@@ -1,6 +1,5 @@
 package io.omnipaxos.sample.tenants;
 
-import io.omnipaxos.spring.scheduling.KeySummary;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -27,17 +26,22 @@ class OutageController {
         this.jobs = jobs;
     }
 
-    /** @param failed the number of tenants whose last export failed */
-    record Outage(boolean active, int failed) {}
+    /**
+     * The state of the storage and the exports.
+     *
+     * @param failed the number of tenants whose last export failed
+     * @param paused the number of tenants whose export is paused
+     * @param overdue the number of tenants whose export is late
+     */
+    record Outage(boolean active, int failed, int paused, int overdue) {}
 
     @GetMapping
     Outage state() {
-        return new Outage(
-                tenants.hasOutage(),
-                jobs.getObject()
-                        .keySummary(Tenants.JOB)
-                        .map(KeySummary::failing)
-                        .orElse(0));
+        boolean active = tenants.hasOutage();
+        return jobs.getObject()
+                .keySummary(Tenants.JOB)
+                .map(keys -> new Outage(active, keys.failing(), keys.paused(), keys.overdue()))
+                .orElseGet(() -> new Outage(active, 0, 0, 0));
     }
 
     /** Also starts the affected exports, which are otherwise due only at night. */

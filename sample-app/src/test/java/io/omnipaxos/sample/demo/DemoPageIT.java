@@ -100,6 +100,8 @@ class DemoPageIT {
 
             failAndRerunExports(browser, demo.http().url() + "/");
             pauseAJobInTheLiveView(browser);
+            LiveView.open(browser, demo.http().url() + "/").awaitText(".lane .gap", "paused");
+            loseAllNodesAndStartOne(browser, demo.http().url() + "/");
         }
     }
 
@@ -125,10 +127,30 @@ class DemoPageIT {
 
     private static void pauseAJobInTheLiveView(Browser browser) throws Exception {
         LiveView view = LiveView.open(browser, browser.evaluate("document.getElementById('live-view').href"));
-        view.click("#jobs tbody tr:first-child", "");
+        view.click(LiveView.row("settlementJob.settle"), "");
         view.click("#job", "Pause");
         view.click("dialog", "Pause");
         view.awaitText("#job", "Paused");
+    }
+
+    private static void loseAllNodesAndStartOne(Browser browser, String demoPage) throws Exception {
+        LiveView page = LiveView.open(browser, demoPage);
+        page.awaitText("#exports", "All exports are OK");
+        page.click(".node:not(.ended)", "Kill");
+        page.awaitText("#exports", "No export runs without a quorum");
+        page.click(".node:not(.ended)", "Kill");
+        page.eventually(() -> assertThat(page.count(".node.ended")).isEqualTo(3));
+
+        LiveView.open(browser, demoPage + "omnipaxos-dashboard/#nodes").awaitText("#waiting", "No node is responding");
+        browser.evaluate("fetch('/demo/nodes/1/start', { method: 'POST' })");
+
+        // An evaluation fails while the page reloads itself.
+        await("the live view")
+                .atMost(PATIENCE)
+                .ignoreException(IllegalStateException.class)
+                .until(() -> browser.evaluate("document.getElementById('masthead') !== null")
+                        .equals("true"));
+        assertThat(browser.evaluate("location.hash")).isEqualTo("#nodes");
     }
 
     /** The settlements may be newer than what the page knows of the nodes. */

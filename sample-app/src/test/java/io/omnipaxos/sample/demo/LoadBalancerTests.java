@@ -1,10 +1,12 @@
 package io.omnipaxos.sample.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.hamcrest.Matchers.containsString;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.get;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
+import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.content;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
 import com.sun.net.httpserver.HttpServer;
@@ -18,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.http.MediaType;
 import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 
@@ -68,6 +71,19 @@ class LoadBalancerTests {
         mvc.perform(post("/actuator/omnipaxos")).andExpect(status().isBadGateway());
 
         assertThat(served).isEmpty();
+    }
+
+    @Test
+    void withoutANodeABrowserGetsAPageAndAScriptDoesNot() throws Exception {
+        MockMvc mvc = balancing(node("a", State.ENDED));
+
+        mvc.perform(get("/omnipaxos-dashboard/").accept(MediaType.TEXT_HTML, MediaType.ALL))
+                .andExpect(status().isBadGateway())
+                .andExpect(content().contentTypeCompatibleWith(MediaType.TEXT_HTML))
+                .andExpect(content().string(containsString("No node is responding")));
+        mvc.perform(get(URI.create(READ)).accept(MediaType.ALL))
+                .andExpect(status().isBadGateway())
+                .andExpect(status().reason("no node responds"));
     }
 
     private NodeProcess node(String path, State state) {

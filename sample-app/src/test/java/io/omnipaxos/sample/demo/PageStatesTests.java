@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,6 +27,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.RouterFunctions;
@@ -51,6 +55,8 @@ class PageStatesTests {
 
     private static volatile Object state = Map.of();
 
+    private static final Queue<String> actions = new ConcurrentLinkedQueue<>();
+
     @AutoClose
     private static Browser browser;
 
@@ -66,6 +72,20 @@ class PageStatesTests {
                             .contentType(MediaType.TEXT_EVENT_STREAM)
                             .body("retry: 100\ndata: " + JSON.writeValueAsString(state) + "\n\n"));
         }
+
+        @Bean
+        RouterFunction<ServerResponse> actions() {
+            return RouterFunctions.route()
+                    .POST("/demo/nodes/{pid}/{action}", request -> {
+                        actions.add(request.pathVariable("pid") + "/" + request.pathVariable("action"));
+                        return ServerResponse.accepted().build();
+                    })
+                    .PUT(
+                            "/outage",
+                            request -> ServerResponse.status(HttpStatus.BAD_GATEWAY)
+                                    .body(Map.of("detail", "no node responds")))
+                    .build();
+        }
     }
 
     @LocalServerPort
@@ -73,6 +93,9 @@ class PageStatesTests {
 
     private final List<JsonNode> runs = new ArrayList<>();
     private final List<Fault> faults = new ArrayList<>();
+    private @Nullable JsonNode outage;
+    private long startedAt = START;
+    private long now = START + 60_000;
 
     @BeforeAll
     static void open() throws Exception {
@@ -243,6 +266,126 @@ class PageStatesTests {
         assertThat(texts("#summary.lost")).startsWith("No quorum: 1 of 3 nodes available, 2 required.");
     }
 
+    @Test
+    void withoutAQuorumTheExportsAreNotReportedAsOk() throws Exception {
+        outage = exports(0, 0);
+        showDemo(running(1, 5), running(2, 0), running(3, 0));
+        assertThat(texts("#exports")).endsWith("All exports are OK.");
+
+        state = viewOf(running(1, 0), down(2, State.ENDED), down(3, State.ENDED));
+        awaitTexts("#summary", "No quorum");
+        assertThat(texts("#exports.problem")).isEqualTo("No export runs without a quorum.");
+
+        outage = null;
+        state = viewOf(running(1, 0), running(2, 0), down(3, State.ENDED));
+        awaitTexts("#summary", "electing");
+        assertThat(texts("#exports")).startsWith("Waiting");
+    }
+
+    @Test
+    void pausedAndOverdueExportsAreNotReportedAsOk() throws Exception {
+        outage = exports(2, 1);
+
+        showDemo(running(1, 5), running(2, 0), running(3, 0));
+
+        assertThat(texts("#exports")).endsWith("2 exports paused, 1 export overdue.");
+    }
+
+    @Test
+    void aRestartedDemoHasANewHistory() throws Exception {
+        ran("relay", 1, 50, 0, 20_000);
+        showDemo(running(1, 50), running(2, 0), running(3, 0));
+
+        runs.clear();
+        startedAt += 30_000;
+        ran("relay", 2, 3, 40_000, 60_000);
+        state = viewOf(running(1, 0), running(2, 3), running(3, 0));
+
+        awaitTexts("#summary", "Node 2 is the cluster leader");
+        assertThat(texts("[data-job=relay] .token")).isEqualTo("token 3");
+        assertThat(texts("#moves li")).isEmpty();
+    }
+
+    @Test
+    void aPausedJobIsNoOutageEvenAfterItIsResumed() throws Exception {
+        ran("reports", 1, 7, 0, 20_000);
+        ran("invoices", 1, 7, 0, 20_000);
+        ran("settlements", 1, 5, 0, 20_000);
+        NodeView node = running(1, 5);
+        node.status()
+                .withArray("/jobs")
+                .addObject()
+                .put("name", "namedJobs.buildReports")
+                .put("leadership", "reports")
+                .put("paused", true);
+        node.status().withArray("/jobs").addObject().put("name", "export").put("paused", true);
+        now = START + 40_000;
+        showDemo(node, running(2, 0), running(3, 0));
+        assertThat(texts("[data-job=reports] .gap")).isEqualTo("paused");
+
+        now = START + 60_000;
+        ran("reports", 1, 7, 50_000, 60_000);
+        state = viewOf(running(1, 5), running(2, 0), running(3, 0));
+
+        awaitTexts("[data-job=reports] .token", "token 7|token 7");
+        assertThat(extents("[data-job=reports] .paused")).isEqualTo("20000-50000");
+        assertThat(extents("[data-job=reports] .outage")).isEmpty();
+        assertThat(extents(".outage")).isEqualTo("20000-60000 20000-60000");
+    }
+
+    @Test
+    void aButtonKeepsTheFocusWhenItsActionIsNoLongerPossible() throws Exception {
+        showDemo(running(1, 5), running(2, 0), running(3, 0));
+        actions.clear();
+
+        UserInput.press(browser, "#nodes-3 [data-action=pause]", "Enter");
+        await().atMost(TIMEOUT).until(() -> !actions.isEmpty());
+        state = viewOf(running(1, 5), running(2, 0), down(3, State.PAUSED));
+        awaitTexts("#nodes-3 .badge", "paused");
+        // The browser takes the focus from a disabled button when it next renders.
+        browser.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+
+        assertThat(browser.evaluate("document.activeElement.dataset.action")).isEqualTo("pause");
+        UserInput.press(browser, "#nodes-3 [data-action=pause]", "Enter");
+        UserInput.press(browser, "#nodes-3 [data-action=resume]", "Enter");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(actions).containsExactly("3/pause", "3/resume"));
+    }
+
+    @Test
+    void aNarrowPhoneShowsTheNotesEntirely() throws Exception {
+        browser.resize(360, 640);
+
+        showDemo(running(1, 5), running(2, 0), running(3, 0));
+
+        assertThat(
+                        browser.evaluate(
+                                "[...document.querySelectorAll('pre[data-note]')].map(code => code.scrollWidth > code.clientWidth).join()"))
+                .isEqualTo("false,false");
+    }
+
+    @Test
+    void anErrorIsVisibleWhereverThePageIsScrolledTo() throws Exception {
+        try (Browser phone = Browser.open()) {
+            phone.resize(360, 640);
+            outage = exports(0, 0);
+            state = viewOf(running(1, 5), running(2, 0), running(3, 0));
+            phone.command("Page.navigate", Map.of("url", "http://127.0.0.1:" + port + "/index.html"));
+            await().atMost(TIMEOUT)
+                    .until(() -> phone.evaluate("document.getElementById('outage')?.disabled")
+                            .equals("false"));
+
+            UserInput.click(phone, "#outage");
+
+            await().atMost(TIMEOUT)
+                    .until(() -> phone.evaluate("document.getElementById('problem').textContent")
+                            .equals("no node responds"));
+            assertThat(phone.evaluate(
+                            "scrollY > 0 && document.getElementById('problem').getBoundingClientRect().top >= 0"))
+                    .isEqualTo("true");
+            assertThat(phone.isOnFirstScreen("#problem")).isTrue();
+        }
+    }
+
     /** Adds a run for each second of a period, in milliseconds from the left edge of the timeline. */
     private void ran(String job, long pid, long token, long from, long until) {
         for (long at = from; at <= until; at += 1000) {
@@ -288,7 +431,22 @@ class PageStatesTests {
     }
 
     private void showDemo(NodeView... nodes) throws Exception {
-        visit("/index.html", new ClusterView(true, List.of(nodes), null, null, runs, faults, START + 60_000));
+        visit("/index.html", viewOf(nodes));
+    }
+
+    private ClusterView viewOf(NodeView... nodes) {
+        return new ClusterView(
+                true, List.of(nodes), null, outage, List.copyOf(runs), List.copyOf(faults), startedAt, now);
+    }
+
+    private static JsonNode exports(int paused, int overdue) {
+        return JSON.valueToTree(Map.of("active", false, "failed", 0, "paused", paused, "overdue", overdue));
+    }
+
+    private static void awaitTexts(String selector, String part) {
+        await().atMost(TIMEOUT)
+                .ignoreException(IllegalStateException.class)
+                .untilAsserted(() -> assertThat(texts(selector)).contains(part));
     }
 
     private void visit(String path, Object served) throws Exception {
