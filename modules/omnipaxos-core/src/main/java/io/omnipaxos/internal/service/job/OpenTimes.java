@@ -69,7 +69,10 @@ public record OpenTimes(List<Range> ranges, long dropped, long lastSuccess) {
             long following = next == null ? Math.max(last, time + 1) : next.applyAsLong(time);
             List<Range> parts = new ArrayList<>(before(time, cron));
             if (following <= last) {
-                parts.add(part(following, last, count - 1 - parts.stream().mapToLong(Range::count).sum()));
+                parts.add(part(
+                        following,
+                        last,
+                        count - 1 - parts.stream().mapToLong(Range::count).sum()));
             }
             return List.copyOf(parts);
         }
