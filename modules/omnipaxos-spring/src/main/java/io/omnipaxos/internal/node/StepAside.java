@@ -120,6 +120,7 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
                 new StepAsidePolicy(settings.failureThreshold(), settings.successThreshold(), settings.grace());
         private final ScheduledExecutorService checks;
         private @Nullable Future<?> schedule;
+        private @Nullable CompletableFuture<Void> offers;
         private CompletableFuture<Optional<String>> check = CompletableFuture.completedFuture(Optional.empty());
         private Decision decision = Decision.CANDIDATE;
         private @Nullable String lastProblem;
@@ -144,7 +145,9 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
         @Override
         public synchronized void run() {
             try {
-                boolean steppedAside = policy.stepsAside();
+                // A handover can outlast the standby, and its withdrawal must then be undone.
+                boolean steppedAside = policy.stepsAside() || offers != null;
+                offers = offers == null || offers.isDone() ? null : offers;
                 policy.setStandby(standby.check());
                 if (settings.checksHealth() && readiness != null) {
                     decide(poll());
@@ -189,7 +192,7 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
             // In every interval, because an accepted offer withdraws the candidacy on another thread.
             node.setCandidate(next != Decision.NO_CANDIDATE);
             if (next == Decision.OFFER_LEADERSHIP) {
-                offerLeadership();
+                offers = offers == null ? offerLeadership() : CompletableFuture.allOf(offers, offerLeadership());
             }
             Optional.ofNullable(node.node()).ifPresent(present -> present.stepAsideFromNames(policy.stepsAside()));
             decision = next;
@@ -206,14 +209,15 @@ public final class StepAside implements SmartLifecycle, ApplicationListener<Avai
     }
 
     /** Withdraws as soon as the offer is accepted, so that the successor cannot hand the leadership back. */
-    private void offerLeadership() {
+    private CompletableFuture<Void> offerLeadership() {
         OmniPaxosNode present = node.node();
-        if (present != null) {
-            CompletableFuture<Void> unused = present.offerLeadership().thenAccept(handedOver -> {
-                if (handedOver) {
-                    present.withdraw();
-                }
-            });
+        if (present == null) {
+            return CompletableFuture.completedFuture(null);
         }
+        return present.offerLeadership().thenAccept(handedOver -> {
+            if (handedOver) {
+                present.withdraw();
+            }
+        });
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLock;
@@ -87,6 +88,29 @@ class StandbyTests {
 
         begin(other, leader);
         assertThat(cluster.awaitLeader(TIMEOUT)).isNotEqualTo(leader);
+    }
+
+    @Test
+    @Tag("long")
+    @SuppressWarnings("try")
+    void aLeaderThatIsResumedDuringItsDrainIsACandidateAfterwards() {
+        long former = cluster.awaitLeader();
+        Standby standby = standby(former);
+        try (Admission work = cluster.bean(former, Leadership.class).admit()) {
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> !standby.begin(former).join());
+            standby.resume(former).join();
+            // This request waits for several checks of another node, so the former leader has had its checks too.
+            assertThat(standby.begin(former % 3 + 1)).succeedsWithin(TIMEOUT);
+        }
+        await().atMost(TIMEOUT).until(() -> cluster.leader().orElse(former) != former);
+
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> cluster.bean(cluster.awaitLeader(), Leadership.class)
+                        .transferTo(former)
+                        .join());
     }
 
     @Test
