@@ -3,10 +3,10 @@ package io.omnipaxos.sample.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.fixtures.Relay;
 import io.omnipaxos.sample.cluster.SampleNode.Leading;
 import io.omnipaxos.sample.cluster.SampleNode.Settled;
-import io.omnipaxos.sample.demo.FreePorts;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

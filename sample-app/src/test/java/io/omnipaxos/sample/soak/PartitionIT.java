@@ -3,9 +3,9 @@ package io.omnipaxos.sample.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.fixtures.Relay;
 import io.omnipaxos.sample.cluster.LeaderClaims;
-import io.omnipaxos.sample.demo.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.omnipaxos.sample.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.sample.cluster.SampleHttp.Answer;
-import io.omnipaxos.sample.demo.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -205,9 +205,12 @@ class SoakIT {
                 });
     }
 
+    /** The start of the processes does not count, because it can take a minute on a busy machine. */
     private boolean stuck() {
         int now = outcomes.slotNow();
-        return now > 600 && outcomes.slots(now - 600, now).stream().allMatch(count -> count == 0);
+        return outcomes.acknowledged() > 0
+                && now > 600
+                && outcomes.slots(now - 600, now).stream().allMatch(count -> count == 0);
     }
 
     private static JsonNode status(SoakNode node) {
