@@ -297,7 +297,9 @@ abstract class DatabaseModeContract {
             first.node().snapshot().join();
         }
 
-        assertThat(count("log")).isEqualTo(2);
+        // Two values remain. The node can add small rows of its own at any time.
+        assertThat(jdbc().queryForObject("SELECT SUM(OCTET_LENGTH(content)) FROM " + prefix + "log", Long.class))
+                .isBetween(200_000L, 202_000L);
         assertThat(count("snapshot")).isEqualTo(6);
         assertThat(start().map().get("key3")).contains(11 + large);
     }
