@@ -16,7 +16,9 @@ import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,10 @@ final class OpenTimeTable {
 
     private final JobService.Schedules schedules;
     private final SortedMap<String, OpenTimes> byName = new ConcurrentSkipListMap<>();
+
+    /** The same times. Each command of a run reads them, and a search among thousands of keys is slow. */
+    private final Map<String, OpenTimes> hashed = new ConcurrentHashMap<>();
+
     private volatile long completeFrom;
 
     OpenTimeTable(JobService.Schedules schedules, long completeFrom) {
@@ -48,7 +54,7 @@ final class OpenTimeTable {
     }
 
     OpenTimes get(String name) {
-        return byName.getOrDefault(name, OpenTimes.NONE);
+        return hashed.getOrDefault(name, OpenTimes.NONE);
     }
 
     SortedMap<String, OpenTimes> view() {
@@ -72,8 +78,12 @@ final class OpenTimeTable {
     void put(String name, OpenTimes times) {
         if (times.equals(OpenTimes.NONE)) {
             byName.remove(name);
+            hashed.remove(name);
         } else {
-            byName.put(name.intern(), times.newest(KeyNames.isKey(name) ? MAX_RANGES_OF_KEY : MAX_RANGES));
+            String shared = name.intern();
+            OpenTimes kept = times.newest(KeyNames.isKey(name) ? MAX_RANGES_OF_KEY : MAX_RANGES);
+            hashed.put(shared, kept);
+            byName.put(shared, kept);
         }
     }
 

@@ -53,8 +53,7 @@ final class FormerSchedules {
         List<Other> former = new ArrayList<>();
         for (ScheduleRecord record : timers.isEmpty() && !switchedOff ? List.<ScheduleRecord>of() : job.schedules()) {
             String key = record.key();
-            if (record.cron()
-                    && timers.stream().noneMatch(timer -> timer.schedule().key().equals(key))) {
+            if (record.cron() && !hasTimer(key)) {
                 long until = switchedOff && !replaced.contains(key) ? Schedule.NEVER : tenure.gapEnd();
                 Reading reading = new Reading(key, DaylightSaving.of(key, job, policy.isKey()));
                 parsed.computeIfAbsent(
@@ -64,6 +63,15 @@ final class FormerSchedules {
             }
         }
         return former;
+    }
+
+    private boolean hasTimer(String key) {
+        for (JobTimer timer : timers) {
+            if (timer.schedule().key().equals(key)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The schedules that an adoption keeps, and all markers. If it brings a new expression, the missing ones were replaced and not switched off. */
@@ -115,7 +123,8 @@ final class FormerSchedules {
 
     /** Whether the record has a schedule that the next adoption drops. */
     boolean hasSettled(JobRecord job) {
-        return of(job).stream().anyMatch(former -> isSettled(former, job));
+        List<Other> all = of(job);
+        return !all.isEmpty() && all.stream().anyMatch(former -> isSettled(former, job));
     }
 
     /** A replaced schedule also stays while another one could repeat a time that it has started. */

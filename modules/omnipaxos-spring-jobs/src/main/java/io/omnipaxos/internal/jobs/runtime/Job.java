@@ -150,7 +150,7 @@ public final class Job {
         }
         carryingOut = false;
         JobMachine machine = current.machine();
-        current.effects().retain(machine::knownRuns);
+        current.effects().retain(machine);
         for (TimerBinding timer : timers) {
             if (!machine.knows(timer.id()) && !timer.hasThreads()) {
                 timers = timers.stream().filter(other -> other != timer).collect(Collectors.toUnmodifiableList());
@@ -163,8 +163,8 @@ public final class Job {
         return null;
     }
 
-    /** Looks at what reports no changes itself, and takes the next step. Returns {@link JobMachine#behindSince}. Called by the ticker only. */
-    long tick() {
+    /** Looks at what reports no changes itself. Called by the ticker only, before each {@link #tick}. */
+    void poll() {
         pollTimers();
         timers.forEach(TimerBinding::pollThreads);
         runs().forEach((ref, run) -> {
@@ -172,6 +172,10 @@ public final class Job {
                 changed(ref, run);
             }
         });
+    }
+
+    /** Takes the next step, and returns {@link JobMachine#behindSince}. Called by the ticker only. */
+    long tick() {
         submit(TICK);
         if (timers.stream().anyMatch(TimerBinding::hasThreads)) {
             ticker.wake(this);
@@ -319,7 +323,12 @@ public final class Job {
 
     @Nullable
     TimerBinding timer(int id) {
-        return timers.stream().filter(timer -> timer.id() == id).findFirst().orElse(null);
+        for (TimerBinding timer : timers) {
+            if (timer.id() == id) {
+                return timer;
+            }
+        }
+        return null;
     }
 
     void leaveQueues() {
