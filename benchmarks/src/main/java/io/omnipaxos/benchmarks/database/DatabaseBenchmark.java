@@ -25,11 +25,14 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
  * database.
  *
  * <p>Spring Integration's JDBC leader election runs in the same processes, which use only the C1 compiler. Both have
- * a lease of 5 s. The leader writes to a map every 10 ms until it gets the signal.
+ * a lease of 5 s. The leader writes to a map every 10 ms until it gets the signal. {@code -Dsignals=KILL,STOP,TERM} selects
+ * the faults.
  */
 public final class DatabaseBenchmark {
 
     private static final int REPETITIONS = Integer.getInteger("repetitions", 9);
+    private static final List<String> SIGNALS =
+            List.of(System.getProperty("signals", "KILL,STOP,TERM").split(",", -1));
     private static final int SECONDS = Integer.getInteger("seconds", 10);
 
     private DatabaseBenchmark() {}
@@ -85,7 +88,7 @@ public final class DatabaseBenchmark {
 
     private static void failover(String url) throws IOException, InterruptedException {
         CandidateProcess leader = new CandidateProcess(url);
-        for (String signal : List.of("KILL", "STOP", "TERM")) {
+        for (String signal : SIGNALS) {
             long[] ours = new long[REPETITIONS];
             long[] theirs = new long[REPETITIONS];
             for (int repetition = 0; repetition < REPETITIONS; repetition++) {
@@ -121,7 +124,7 @@ public final class DatabaseBenchmark {
         }
         List<String> sorted = Arrays.stream(nanos)
                 .sorted()
-                .mapToObj(time -> time > Long.MAX_VALUE / 2 ? "over 20 s" : "%.2f s".formatted(time / 1e9))
+                .mapToObj(time -> time > Long.MAX_VALUE / 2 ? "over 20 s" : "%.3f s".formatted(time / 1e9))
                 .toList();
         return sorted.get(nanos.length / 2) + " (" + sorted.get(nanos.length - 1) + ")";
     }

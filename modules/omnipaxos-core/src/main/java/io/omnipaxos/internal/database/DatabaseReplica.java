@@ -268,6 +268,7 @@ public final class DatabaseReplica {
     /** Ends the session, so that nobody waits for it. The caller will never act under it again. */
     public void leave() {
         session.delete();
+        tables.requestPolls();
     }
 
     /**
@@ -347,6 +348,7 @@ public final class DatabaseReplica {
             return skipToSnapshot(log) == log ? pollNanos / 10 : 0;
         }
         boolean wasAtEnd = atEnd;
+        Sessions.Assignment leadership = log.at().sessions.leadership();
         boolean appended = written != null && isStored(written, poll);
         boolean backsOff = pace(written, poll, started);
         boolean confirmed = read(log, poll, end, renews, appended);
@@ -360,6 +362,11 @@ public final class DatabaseReplica {
         }
         boolean caughtUp = atEnd && (!log.hasUnconfirmedRows() || (confirmed && wasAtEnd));
         listener.polled(view(poll.identity(), log.confirmed(), caughtUp));
+        if (appended
+                && leadership != null
+                && !leadership.equals(log.at().sessions.leadership())) {
+            tables.requestPolls();
+        }
         if (slots != null && atEnd && !needsRecovery(log.at())) {
             slots.observe(poll.sessions());
             renewEarly |= slots.report(log, confirmed);

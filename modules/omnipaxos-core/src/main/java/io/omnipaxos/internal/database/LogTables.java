@@ -65,6 +65,12 @@ public interface LogTables extends AutoCloseable {
         return null;
     }
 
+    /** Asks the replicas to poll now, where the database can tell them. The request may be lost, and its failure is ignored. */
+    default void requestPolls() {}
+
+    /** Sets the task for {@link #requestPolls}, which must not block. Called before the first statement. */
+    default void onPollRequest(Runnable task) {}
+
     @Override
     void close();
 

@@ -86,6 +86,40 @@ class DatabaseNamesTest {
         assertThat(loads()).containsExactly(6, 6);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void shutdownPassesEverythingOnBeforeTheNextPollIfTheDatabaseNotifies(int phase) {
+        cluster.notifies = true;
+        start(12);
+        for (boolean leads : List.of(false, true)) {
+            cluster.time.pass(LEASE + phase * LEASE / 50);
+            cluster.replicas.stream()
+                    .filter(replica -> cluster.leaders().contains(replica) == leads)
+                    .findFirst()
+                    .orElseThrow()
+                    .shutDown();
+            cluster.time.pass(LEASE / 100);
+
+            assertThat(cluster.leaders()).hasSize(1);
+            assertThat(loads()).containsOnly(leads ? 12 : 6);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void successorLeadsBeforeItsNextPollIfTheDatabaseNotifies(int phase) {
+        cluster.notifies = true;
+        start(0);
+        cluster.time.pass(phase * LEASE / 50);
+        Instance former = cluster.leaders().get(0);
+
+        var resigned = former.node.leadership().resign();
+        cluster.time.pass(LEASE / 100);
+
+        assertThat(resigned).isCompletedWithValue(true);
+        assertThat(cluster.leaders()).hasSize(1).doesNotContain(former);
+    }
+
     @Test
     void workUnderANameDoesNotDelayTheHandoverOfTheLeadership() {
         start(12);

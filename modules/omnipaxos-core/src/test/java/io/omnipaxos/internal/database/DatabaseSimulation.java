@@ -40,6 +40,7 @@ public final class DatabaseSimulation {
 
     private DatabaseSimulation(long seed, boolean sessions) {
         cluster = new SimulatedCluster(seed);
+        cluster.notifies = seed % 2 == 0;
         random = cluster.random;
         workload = sessions ? cluster.runWorkload(seed, DURATION) : null;
     }

@@ -40,6 +40,7 @@ public final class LockSimulation {
         cluster = new SimulatedCluster(seed);
         workload = new LockWorkload(cluster);
         workload.tokenReaders = (int) (seed % 3 == 2 ? 1 + seed / 3 % 6 : 0);
+        cluster.notifies = seed % 2 == 0;
         random = cluster.random;
         keys = LockWorkload.KEYS.subList(0, random.nextInt(1, LockWorkload.KEYS.size() + 1));
         keeps = random.nextBoolean();

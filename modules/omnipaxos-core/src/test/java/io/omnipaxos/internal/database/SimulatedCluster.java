@@ -63,6 +63,9 @@ final class SimulatedCluster {
     int maxWallOffsetMillis = 600_000;
     BootstrapSettings bootstrap = BootstrapSettings.DEFAULT;
 
+    /** Whether the database passes requests to poll on, as PostgreSQL does. */
+    boolean notifies;
+
     /** Whether the replicas that start from now on can use the lock table. */
     boolean hasLockTable;
 
@@ -173,6 +176,7 @@ final class SimulatedCluster {
         double newPrimaryShare;
 
         private final @Nullable SessionClient process;
+        private Runnable pollSoon = () -> {};
         private boolean connected;
         private boolean defers;
         private @Nullable DatabaseException deferredFailure;
@@ -196,6 +200,14 @@ final class SimulatedCluster {
                     (proxy, method, arguments) -> switch (method.getName()) {
                         case "slots" -> usesLockTable ? proxy : null;
                         case "close" -> null;
+                        case "onPollRequest" -> {
+                            pollSoon = (Runnable) arguments[0];
+                            yield null;
+                        }
+                        case "requestPolls" -> {
+                            requestPolls();
+                            yield null;
+                        }
                         case "deferWrites" -> {
                             defers = pid % 2 == 0;
                             deferredFailure = null;
@@ -209,6 +221,13 @@ final class SimulatedCluster {
             Services toRun = process == null ? services.apply(this) : new Services(this, process.services(), null);
             node = OmniPaxosNode.onDatabase(
                     settings, connection, url, random, this, List.of(), hosts.apply(pid, computer), toRun);
+        }
+
+        private void requestPolls() {
+            if (notifies) {
+                delay();
+                replicas.forEach(replica -> time.after(SECOND / 50, replica.pollSoon));
+            }
         }
 
         /** Only the next statement reports the failure of a deferred write. */

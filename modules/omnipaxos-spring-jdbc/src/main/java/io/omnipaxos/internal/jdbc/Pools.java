@@ -31,7 +31,7 @@ public final class Pools {
     static final String TOMCAT = "org.apache.tomcat.jdbc.pool.DataSource";
     static final String DBCP = "org.apache.commons.dbcp2.BasicDataSource";
 
-    private static final String PG_CONNECTION = "org.postgresql.PGConnection";
+    public static final String PG_CONNECTION = "org.postgresql.PGConnection";
 
     private static final List<Class<?>> DRIVER_CONNECTIONS = Stream.of(
                     PG_CONNECTION, "org.mariadb.jdbc.Connection", "com.mysql.cj.jdbc.JdbcConnection")

@@ -40,6 +40,7 @@ final class ReservedConnection implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock(true);
     private volatile boolean closed;
     private volatile @Nullable BorrowedConnection connection;
+    private volatile @Nullable PollRequests pollRequests;
     private boolean lastTimedOut;
 
     /** @param timeout for each statement, and for replacing the connection */
@@ -64,7 +65,7 @@ final class ReservedConnection implements AutoCloseable {
                 throw new SQLException("There is no connection to the database");
             }
             if (connection == null) {
-                connection = connector.connect();
+                connection = connect();
             }
             return execute(connection, sql, values, execution);
         } catch (SQLException | ExecutionException failure) {
@@ -78,6 +79,20 @@ final class ReservedConnection implements AutoCloseable {
                 close();
             }
         }
+    }
+
+    private BorrowedConnection connect() throws SQLException, ExecutionException, InterruptedException {
+        BorrowedConnection opened = connector.connect();
+        PollRequests requests = pollRequests;
+        if (requests != null) {
+            threads.execute(() -> opened.listen(requests));
+        }
+        return opened;
+    }
+
+    /** Makes the connections that are opened from now on listen. */
+    void listen(PollRequests requests) {
+        pollRequests = requests;
     }
 
     <T> List<T> query(String sql, RowMapper<T> mapper, Object[] values) {

@@ -25,10 +25,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -188,6 +190,91 @@ class PostgresConnectionTests extends ConnectionContract {
         tables.poll(4000, 5000);
 
         assertThat(Queries.firstColumn(connection, explain)).noneMatch(line -> line.contains(fullScan));
+    }
+
+    private LogTables listening(DataSource dataSource, String cluster, Runnable task) {
+        LogTables tables = closeLater(database(dataSource).open(cluster, "app", true, LONG_LEASE));
+        tables.onPollRequest(task);
+        tables.insertCluster(CLUSTER);
+        return tables;
+    }
+
+    /** The first requests may precede the subscription. */
+    private static void requestPollsUntilReceived(LogTables sender, AtomicLong received) {
+        long before = received.get();
+        await().until(() -> {
+            sender.requestPolls();
+            return received.get() > before;
+        });
+    }
+
+    @Test
+    void requestToPollReachesOnlyTheReplicasOfItsClusterAndCostsThemNoStatement() {
+        AtomicLong received = new AtomicLong();
+        AtomicLong receivedByOther = new AtomicLong();
+        LogTables other = listening(hikari(SERVER.port(), 2), "b", receivedByOther::incrementAndGet);
+        HikariDataSource pool = hikari(SERVER.port(), 1);
+        pool.addDataSourceProperty("ApplicationName", prefix);
+        listening(pool, "a", received::incrementAndGet);
+        LogTables sender = connect(hikari(SERVER.port(), 2), LONG_LEASE);
+        requestPollsUntilReceived(sender, received);
+        String started = "SELECT query_start FROM pg_stat_activity WHERE application_name = '" + prefix + "'";
+        List<String> lastStatement = SERVER.query(started);
+
+        for (int request = 0; request < 3; request++) {
+            requestPollsUntilReceived(sender, received);
+        }
+
+        assertThat(SERVER.query(started)).hasSize(1).isEqualTo(lastStatement);
+        assertThat(receivedByOther).hasValue(0);
+        requestPollsUntilReceived(other, receivedByOther);
+    }
+
+    @Test
+    void replacementOfAConnectionListensToo() {
+        AtomicLong received = new AtomicLong();
+        Relay relay = closeLater(new Relay(SERVER.port()));
+        LogTables tables = listening(hikari(relay.port(), 2), "a", received::incrementAndGet);
+
+        relay.resetConnections();
+        tables.requestPolls();
+
+        await().ignoreException(DatabaseException.class).until(tables::readCluster, CLUSTER::equals);
+        requestPollsUntilReceived(tables, received);
+    }
+
+    @Test
+    void returnedConnectionNoLongerListens() throws SQLException {
+        AtomicLong received = new AtomicLong();
+        HikariDataSource pool = hikari(SERVER.port(), 1);
+        LogTables tables = listening(pool, "a", received::incrementAndGet);
+        requestPollsUntilReceived(tables, received);
+        tables.requestPolls();
+
+        tables.close();
+
+        try (Connection connection = pool.getConnection()) {
+            assertThat(Queries.firstColumn(connection, "SELECT pg_listening_channels()"))
+                    .isEmpty();
+            assertThat(connection.unwrap(PGConnection.class).getNotifications()).isEmpty();
+        }
+    }
+
+    @Test
+    void replicaBehindPgBouncerRequestsPollsButDoesNotListen() throws SQLException {
+        PgBouncer bouncer = closeLater(new PgBouncer(SERVER, "default_pool_size = 1"));
+        assumeTrue(bouncer.isInstalled(), "PgBouncer is not installed");
+        bouncer.create();
+        AtomicLong received = new AtomicLong();
+        listening(hikari(SERVER.port(), 2), "a", received::incrementAndGet);
+        HikariDataSource pool = hikari(bouncer.port(), 2);
+
+        requestPollsUntilReceived(listening(pool, "a", () -> {}), received);
+
+        try (Connection connection = pool.getConnection()) {
+            assertThat(Queries.firstColumn(connection, "SELECT pg_listening_channels()"))
+                    .isEmpty();
+        }
     }
 
     @Test
