@@ -16,9 +16,10 @@ import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ final class OpenTimeTable {
     private final SortedMap<String, OpenTimes> byName = new ConcurrentSkipListMap<>();
 
     /** The same times. Each command of a run reads them, and a search among thousands of keys is slow. */
-    private final Map<String, OpenTimes> hashed = new ConcurrentHashMap<>();
+    private final Map<String, OpenTimes> hashed = Collections.synchronizedMap(new LinkedHashMap<>());
 
     private volatile long completeFrom;
 
