@@ -182,7 +182,8 @@ class DatabaseConfiguration {
         @Override
         public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
             hints.resources().registerPattern("io/omnipaxos/spring/database/*.sql");
-            for (String type : List.of("PGConnection", "PGStatement", "util.PSQLWarning", "util.ServerErrorMessage")) {
+            for (String type : List.of(
+                    "PGConnection", "PGNotification", "PGStatement", "util.PSQLWarning", "util.ServerErrorMessage")) {
                 hints.reflection()
                         .registerTypeIfPresent(
                                 classLoader, "org.postgresql." + type, MemberCategory.INVOKE_PUBLIC_METHODS);

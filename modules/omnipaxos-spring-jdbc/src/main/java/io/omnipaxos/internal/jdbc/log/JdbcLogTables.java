@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.RowMapper;
 
 /** The statements of database mode. None depends on an update count, a clock, or the state of a database session. */
@@ -395,12 +394,8 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
 
     @Override
     public void requestPolls() {
-        try {
-            if (platform == Platform.POSTGRESQL) {
-                connection.query(PollRequests.SEND, (row, number) -> true, new Object[] {channel()});
-            }
-        } catch (DatabaseException failure) {
-            LoggerFactory.getLogger(JdbcLogTables.class).debug("Could not notify the other replicas", failure);
+        if (platform == Platform.POSTGRESQL) {
+            PollRequests.send(connection, channel());
         }
     }
 

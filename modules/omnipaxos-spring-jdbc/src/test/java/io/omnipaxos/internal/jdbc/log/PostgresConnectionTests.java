@@ -231,6 +231,40 @@ class PostgresConnectionTests extends ConnectionContract {
     }
 
     @Test
+    void notificationsOfTheApplicationAreNoRequestsToPoll() throws SQLException {
+        Connection connection = closeLater(SERVER.connect());
+        AtomicLong received = new AtomicLong();
+        PollRequests.Subscription subscription =
+                new PollRequests(prefix, received::incrementAndGet).new Subscription(connection);
+
+        Queries.execute(connection, "LISTEN orders; NOTIFY orders");
+        subscription.receive(true);
+        assertThat(received).hasValue(0);
+
+        Queries.execute(connection, "NOTIFY orders; NOTIFY " + prefix);
+        subscription.receive(true);
+        assertThat(received).hasValue(1);
+    }
+
+    @Test
+    void refusedRequestToPollKeepsTheConnection() throws SQLException {
+        Connection connection = closeLater(SERVER.connect());
+        // Hides the server's function from this connection only.
+        SERVER.execute(
+                "CREATE SCHEMA " + prefix,
+                "CREATE FUNCTION " + prefix
+                        + ".pg_notify(text, text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN RAISE insufficient_privilege; END $$");
+        Queries.execute(connection, "SET search_path = " + prefix + ", pg_catalog");
+        LogTables tables = connect(new SingleConnectionDataSource(connection, true), LONG_LEASE);
+
+        tables.requestPolls();
+
+        assertThat(tables.readCluster()).isEqualTo(CLUSTER);
+        tables.close();
+        assertThat(connection.isClosed()).isFalse();
+    }
+
+    @Test
     void replacementOfAConnectionListensToo() {
         AtomicLong received = new AtomicLong();
         Relay relay = closeLater(new Relay(SERVER.port()));
