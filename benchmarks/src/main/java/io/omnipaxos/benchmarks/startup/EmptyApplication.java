@@ -10,10 +10,10 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
  *
  * <p>Run it with two class paths of jars: {@code spring-boot-starter-web} alone, and with the starter. The class path of
  * this module has further libraries and does not serve for that. Alternate between the two, with {@code --server.port=0}
- * and an empty working directory each time. The published figures are medians of five runs with Spring Boot 4.1.0.
+ * and an empty working directory each time. The published figures are medians of five runs with Spring Boot 4.2.1.
  *
- * <p>Processor time covers the whole process and varies by two seconds between runs. The JIT compiler accounts for two
- * thirds of the starter's share, which {@code -XX:TieredStopAtLevel=1} mostly avoids. The rest is spread evenly over
+ * <p>Processor time covers the whole process and varies by two seconds between runs. The JIT compiler accounts for over
+ * half of the starter's share, which {@code -XX:TieredStopAtLevel=1} mostly avoids. The rest is spread evenly over
  * property binding, beans, class loading and the start of the node.
  */
 @SpringBootApplication
