@@ -150,7 +150,7 @@ public final class Job {
         }
         carryingOut = false;
         JobMachine machine = current.machine();
-        current.effects().retain(machine);
+        current.effects().retain(machine::knownRuns);
         for (TimerBinding timer : timers) {
             if (!machine.knows(timer.id()) && !timer.hasThreads()) {
                 timers = timers.stream().filter(other -> other != timer).collect(Collectors.toUnmodifiableList());
