@@ -21,12 +21,12 @@ enum JobMutation {
     CLAIM_AHEAD_OF_THE_THREAD(
             5, "JobTimer", "return phase == Phase.READY || phase == Phase.AHEAD;", "return hasThread() || isQueued();"),
     UNKNOWN_CLAIM_IS_KEPT(
-            36,
+            25,
             "RunStarter",
             "if (result == Input.Written.UNKNOWN) {\n            giveBack(run);",
             "if (result == Input.Written.UNKNOWN) {\n            refused(run);"),
     SHORT_PERIOD_RUNS_IN_A_PAUSE(13, "RunStarter", "!record.paused() && ", ""),
-    RESULT_IS_NOT_WRITTEN_AGAIN(2, "JobRuns", "isOwnRun && result != Input.Written.UNKNOWN", "isOwnRun"),
+    RESULT_IS_NOT_WRITTEN_AGAIN(18, "JobRuns", "isOwnRun && result != Input.Written.UNKNOWN", "isOwnRun"),
     RETURNED_CLAIM_KEEPS_ITS_ADMISSION(
             25,
             "JobRuns",
@@ -40,10 +40,10 @@ enum JobMutation {
             "(policy.waitForUnfinished() && now < deadline(run)) || ",
             "!policy.waitForUnfinished() && "),
     SUCCESSOR_DOES_NOT_WAIT_FOR_A_PAUSED_NODE(23, "UnfinishedRuns", " || mayBePaused(run, now)", ""),
-    NO_SIGNS_OF_LIFE(52, "UnfinishedRuns", "step.emit(new Effect.Announce(JobCommand.Start.signOfLife(run)));", ""),
+    NO_SIGNS_OF_LIFE(16, "UnfinishedRuns", "step.emit(new Effect.Announce(JobCommand.Start.signOfLife(run)));", ""),
     LOWER_TOKEN_ADOPTS(28, "JobAdoption", "return needsHigherToken(record) || ", "return "),
     FAILOVER_IS_NO_GAP(0, "JobLeadership", "if (begins || (admitting && !watched)) {", "if (false) {"),
-    SLOW_WRITES_HOLD_BACK_A_RESULT(351, "JobMachine", "runs.commandsBeforeResult() > 2L * timers.size() + 1", "false"),
+    SLOW_WRITES_HOLD_BACK_A_RESULT(768, "JobMachine", "runs.commandsBeforeResult() > 2L * timers.size() + 1", "false"),
     LEADER_SLEEPS_PAST_A_TIME(
             0,
             "JobSleep",
@@ -55,7 +55,7 @@ enum JobMutation {
     PAUSE_OF_THE_PROCESS_IS_NO_GAP(54, "JobLeadership", "gapEnd = clockGap.end();", ""),
     CANCELLATION_DOES_NOT_END_A_WAIT(104, "UnfinishedRuns", "|| run.cancelRequested()", ""),
     OUTAGE_COUNTS_AS_SILENCE(76, "UnfinishedRuns", "available ? silentIntervals + 1 : 0", "silentIntervals + 1"),
-    FAILURE_IN_AN_OUTAGE_IS_NOT_RERUN(214, "JobRuns", " && !rerunInterrupted", ""),
+    FAILURE_IN_AN_OUTAGE_IS_NOT_RERUN(221, "JobRuns", " && !rerunInterrupted", ""),
     DORMANT_KEY_FORGETS_ITS_LAST_RUN(59, "JobTimer", "past.scheduledUntil = scheduledUntil;", ""),
     OVERDUE_WITHOUT_A_LEADER_IS_SILENT(
             0,
