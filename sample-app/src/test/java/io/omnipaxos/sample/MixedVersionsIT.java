@@ -51,7 +51,6 @@ class MixedVersionsIT {
         cluster.start(
                 released,
                 UNHURRIED,
-                "--omnipaxos.transport.shared-secret=the same secret for both versions",
                 "--omnipaxos.storage.snapshot-after-entries=100",
                 "--sample.settlement.interval=100ms",
                 "--management.endpoint.omnipaxos.access=unrestricted");

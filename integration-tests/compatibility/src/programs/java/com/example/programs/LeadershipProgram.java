@@ -155,7 +155,7 @@ class LeadershipProgram extends Program {
             journal.add("tenure " + tenure.fencingToken(), "elected");
         }
 
-        @OnLeaderRevoked(/* upgrade: stopsWork = true */ )
+        @OnLeaderRevoked(stopsWork = true)
         void revoked(Tenure tenure) {
             journal.add("tenure " + tenure.fencingToken(), "revoked");
         }

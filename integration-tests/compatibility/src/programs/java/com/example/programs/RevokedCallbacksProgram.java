@@ -161,7 +161,7 @@ class RevokedCallbacksProgram extends Program {
 
     static class Connection extends Work {
 
-        @OnLeaderRevoked(name = "unordered" /* upgrade: , stopsWork = true */)
+        @OnLeaderRevoked(name = "unordered", stopsWork = true)
         void closeUnordered() {
             journal.add("unordered", "closed");
         }
@@ -194,7 +194,7 @@ class RevokedCallbacksProgram extends Program {
             }
         }
 
-        @OnLeaderRevoked(name = "export" /* upgrade: , stopsWork = true */)
+        @OnLeaderRevoked(name = "export", stopsWork = true)
         void stop() {
             stop.countDown();
         }

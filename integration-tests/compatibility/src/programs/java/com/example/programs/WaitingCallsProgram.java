@@ -7,6 +7,7 @@ import com.example.support.Application;
 import com.example.support.Node;
 import com.example.support.Program;
 import com.example.support.Work;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.LeaderOnly.Otherwise;
 import io.omnipaxos.spring.OnLeaderElected;
@@ -72,9 +73,7 @@ class WaitingCallsProgram extends Program {
         Prices prices = cluster.follower().bean(Prices.class);
 
         elect(() -> {
-            Runnable touch = () -> prices.touch("pool");
-            /* upgrade: touch = io.omnipaxos.leadership.WorkContext.current().wrap(touch); */
-            Future<?> warming = pool.submit(touch);
+            Future<?> warming = pool.submit(WorkContext.current().wrap(() -> prices.touch("pool")));
             pool.shutdown();
             for (int poll = 0; poll < 10 && !warming.isDone(); poll++) {
                 Thread.sleep(1000);
@@ -178,12 +177,12 @@ class WaitingCallsProgram extends Program {
             loaded = true;
         }
 
-        @OnLeaderRevoked(/* upgrade: usedByWork = true */ )
+        @OnLeaderRevoked(usedByWork = true)
         void discard() {
             loaded = false;
         }
 
-        @OnLeaderRevoked(/* upgrade: stopsWork = true */ )
+        @OnLeaderRevoked(stopsWork = true)
         void stop() {
             discarded.countDown();
         }

@@ -176,7 +176,6 @@ public final class BillingCluster implements AutoCloseable {
                 "--management.endpoint.health.group.sync.include=omnipaxosSync",
                 "--omnipaxos.pid=" + pid,
                 "--omnipaxos.storage.directory=" + directory.resolve("node-" + pid),
-                "--omnipaxos.transport.shared-secret=the same secret for both releases",
                 "--omnipaxos.fencing.initialize-schema=always"));
         PIDS.forEach(peer -> command.add("--omnipaxos.peers." + peer + "=" + urlOf(peer)));
         processes.put(pid, ChildProcess.start(new ProcessBuilder(command), directory.resolve("node-" + pid + ".log")));

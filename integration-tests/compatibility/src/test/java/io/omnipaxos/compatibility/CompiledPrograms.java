@@ -62,7 +62,9 @@ record CompiledPrograms(Path classes, List<String> classNames) {
                         .toString());
             }
         }
-        compileJava(Library.current(), classes, upgraded, sources);
+        if (!sources.isEmpty()) {
+            compileJava(Library.current(), classes, upgraded, sources);
+        }
         List<String> names = files(root, "Program.java").stream()
                 .map(file -> root.relativize(Path.of(file)).toString())
                 .map(file -> file.replace(".java", "").replace(File.separatorChar, '.'))

@@ -10,7 +10,6 @@ import io.omnipaxos.faults.cluster.Cluster;
 import io.omnipaxos.faults.cluster.ManagedDatabase;
 import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.PostgresDatabase;
-import io.omnipaxos.faults.cluster.Release;
 import io.omnipaxos.faults.cluster.Tables;
 import io.omnipaxos.faults.cluster.Target;
 import io.omnipaxos.faults.history.Event.Kind;
@@ -466,9 +465,7 @@ enum Fault {
         victim.activate(condition);
         run.proceed(1, 2);
         run.awaitLeaderOtherThan(victim);
-        if (victim.release().equals(Release.current())) {
-            run.awaitNameHoldersOtherThan(victim);
-        }
+        run.awaitNameHoldersOtherThan(victim);
         run.awaitProgress(run.cluster().nodesExcept(victim));
         victim.deactivate(condition);
     }

@@ -32,7 +32,7 @@ class RecordedPodTests {
     private static final String VOLUME = "disk-1/pod.zip";
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.7.0", "0.8.0", "0.9.0"})
+    @ValueSource(strings = {"0.7.0", "0.8.0", "0.9.0", "0.10.0"})
     void aPodKeepsItsClusterIdAndData(String release, @TempDir Path volume) throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(Path.of("src/test/resources/recorded", release, VOLUME))) {
             copy(zip.getPath("/"), volume);

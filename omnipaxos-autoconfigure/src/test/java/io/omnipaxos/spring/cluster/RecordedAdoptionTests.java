@@ -52,7 +52,7 @@ class RecordedAdoptionTests {
     private static final String PRINT = "reports.print:print-north";
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"})
+    @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"})
     @Tag("long")
     @Tag("releases")
     void jobsKeepTheirNamesLeadershipsHistoriesAndPauses(String release) throws IOException {

@@ -41,11 +41,7 @@ class OperationsIT {
 
     @Test
     void inEmbeddedMode() {
-        cluster.create(
-                released,
-                arguments(
-                        "--omnipaxos.election-tick-timeout=60",
-                        "--omnipaxos.transport.shared-secret=the same secret for both versions"));
+        cluster.create(released, arguments("--omnipaxos.election-tick-timeout=60"));
         operate(cluster.nodes().stream().map(SampleNode::process).toList());
     }
 
@@ -94,8 +90,12 @@ class OperationsIT {
         failThreeTimes();
         done(nodes.get(0), "\"dismiss-unfinished\",\"job\":\"bill\"");
         failThreeTimes();
+        List<String> times = unfinished(nodes.get(0));
         done(nodes.get(0), "\"standby\"");
         nodes.forEach(node -> restart(node, released));
+        for (SampleProcess node : nodes) {
+            assertThat(unfinished(node)).containsAll(times);
+        }
         awaitInvoices(2);
         awaitWorkOnlyOn(nodes);
         assertThat(POSTGRES.query("select due from invoice group by due having count(*) > 1"))
@@ -104,9 +104,10 @@ class OperationsIT {
 
     private void useBothFeaturesBesideTheLastRelease() {
         SampleProcess updated = nodes.get(0);
-        Answer refused = act(updated, "\"standby\",\"node\":" + pid(nodes.get(1)));
-        assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.body()).contains("a release without standby");
+        SampleProcess ofRelease = nodes.get(1);
+        done(updated, "\"standby\",\"node\":" + pid(ofRelease));
+        awaitWorkOnlyOn(List.of(updated, nodes.get(2)));
+        done(ofRelease, "\"resume-node\"");
 
         done(updated, "\"standby\"");
         awaitWorkOnlyOn(nodes.subList(1, 3));

@@ -250,7 +250,6 @@ public final class Cluster implements AutoCloseable {
             node.set(listener + ".address", "127.0.0.1");
             node.set(listener + ".port", ports.get(i));
             node.set("omnipaxos.storage.directory", node.storage());
-            node.set("omnipaxos.transport.shared-secret", "the same secret for both releases");
             setTimeout(node, "omnipaxos.election-tick-timeout", 20);
             setTimeout(node, "omnipaxos.session.duration", LEASE);
             for (int peer = 0; peer < nodes.size(); peer++) {

@@ -30,8 +30,8 @@ public record Tables(String platform, String prefix) {
     String[] definitions(Release release) {
         return Stream.of(
                         release.statements("database/schema-" + platform + ".sql", prefix),
-                        Release.current().statements("database/schema-lock-" + platform + ".sql", prefix),
-                        Release.current().statements("jdbc/schema-" + platform + ".sql", prefix),
+                        release.statements("database/schema-lock-" + platform + ".sql", prefix),
+                        release.statements("jdbc/schema-" + platform + ".sql", prefix),
                         FencedCounter.schema(prefix),
                         Effects.schema(prefix),
                         SparseLocks.schema(prefix))

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** The classes of the last release, in their own class loader. */
 final class ReleasedNode implements AutoCloseable {
 
-    private static final String CODEC_PACKAGE = "io.omnipaxos.http.protocol.";
+    private static final String CODEC_PACKAGE = "io.omnipaxos.internal.http.protocol.";
 
     private final URLClassLoader classes = new URLClassLoader(classPath(), ClassLoader.getPlatformClassLoader());
 
