@@ -5,35 +5,13 @@ import io.omnipaxos.cluster.Ballot;
 /** What the elections say to each other. */
 public sealed interface ElectionMessage extends Message {
 
-    /** Handles each kind; an election ignores what belongs to another algorithm. */
-    interface Visitor {
-        void heartbeatRequest(long from, HeartbeatRequest request);
-
-        void heartbeatReply(long from, HeartbeatReply reply);
-
-        default void voteRequest(long from, VoteRequest request) {}
-
-        default void vote(long from, Vote vote) {}
-
-        default void keepAlive(long from, KeepAlive keepAlive) {}
-
-        default void keepAliveReply(long from, KeepAliveReply reply) {}
-    }
-
-    void accept(long from, Visitor visitor);
-
     /**
      * Ballot Leader Election: asks for a sign of life in a heartbeat round.
      *
      * @param boot the boot counter of the asking node, so that an answer to an earlier start of it is not counted
      * @param round the number of the round, rises within one boot
      */
-    record HeartbeatRequest(long boot, long round) implements ElectionMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.heartbeatRequest(from, this);
-        }
-    }
+    record HeartbeatRequest(long boot, long round) implements ElectionMessage {}
 
     /**
      * Ballot Leader Election: the answer to a {@link HeartbeatRequest}.
@@ -45,12 +23,7 @@ public sealed interface ElectionMessage extends Message {
      * @param happy whether the answering node finds that this leader can lead
      */
     record HeartbeatReply(long boot, long round, Ballot ballot, Ballot leader, boolean happy)
-            implements ElectionMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.heartbeatReply(from, this);
-        }
-    }
+            implements ElectionMessage {}
 
     /**
      * Elections with votes: a candidate asks for a vote.
@@ -60,12 +33,7 @@ public sealed interface ElectionMessage extends Message {
      * @param acceptedIndex the last index of its log
      * @param trial whether it only asks whether it would get the vote
      */
-    record VoteRequest(long term, Ballot acceptedRound, long acceptedIndex, boolean trial) implements ElectionMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.voteRequest(from, this);
-        }
-    }
+    record VoteRequest(long term, Ballot acceptedRound, long acceptedIndex, boolean trial) implements ElectionMessage {}
 
     /**
      * Elections with votes: the answer to a {@link VoteRequest}.
@@ -74,34 +42,19 @@ public sealed interface ElectionMessage extends Message {
      * @param granted whether the candidate has the vote
      * @param trial as in the request
      */
-    record Vote(long term, boolean granted, boolean trial) implements ElectionMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.vote(from, this);
-        }
-    }
+    record Vote(long term, boolean granted, boolean trial) implements ElectionMessage {}
 
     /**
      * Elections with votes: the leader is there.
      *
      * @param ballot of the leader; its number is the term
      */
-    record KeepAlive(Ballot ballot) implements ElectionMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.keepAlive(from, this);
-        }
-    }
+    record KeepAlive(Ballot ballot) implements ElectionMessage {}
 
     /**
      * Raft's election: the answer to a {@link KeepAlive}.
      *
      * @param term of the answering node, higher than that of a leader that was deposed
      */
-    record KeepAliveReply(long term) implements ElectionMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.keepAliveReply(from, this);
-        }
-    }
+    record KeepAliveReply(long term) implements ElectionMessage {}
 }

@@ -5,17 +5,6 @@ import io.omnipaxos.cluster.Ballot;
 /** What a leader and its followers say about the lease, and about giving it up. */
 public sealed interface LeaseMessage extends Message {
 
-    /** Handles each kind. */
-    interface Visitor {
-        void leaderHeartbeat(long from, LeaderHeartbeat heartbeat);
-
-        void heartbeatAnswer(long from, HeartbeatAnswer answer);
-
-        void released(long from, Released released);
-    }
-
-    void accept(long from, Visitor visitor);
-
     /**
      * The leader of a ballot asks for the renewal of its lease and shows how far its log is.
      *
@@ -50,11 +39,6 @@ public sealed interface LeaseMessage extends Message {
                 long fencingToken) {
             this(ballot, round, happy, leaseNanos, acceptedIndex, decidedIndex, fencingToken, false);
         }
-
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.leaderHeartbeat(from, this);
-        }
     }
 
     /**
@@ -69,12 +53,7 @@ public sealed interface LeaseMessage extends Message {
      * @param stands whether the follower would take over if it were asked to
      */
     record HeartbeatAnswer(Ballot ballot, long round, boolean granted, long acceptedIndex, boolean stands)
-            implements LeaseMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.heartbeatAnswer(from, this);
-        }
-    }
+            implements LeaseMessage {}
 
     /**
      * The leader of a ballot gives up its lease for good: it acts no more, and no grant for the ballot stands in
@@ -83,10 +62,5 @@ public sealed interface LeaseMessage extends Message {
      * @param ballot the ballot that was led
      * @param takeOver whether the receiver is asked to take over at once
      */
-    record Released(Ballot ballot, boolean takeOver) implements LeaseMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.released(from, this);
-        }
-    }
+    record Released(Ballot ballot, boolean takeOver) implements LeaseMessage {}
 }

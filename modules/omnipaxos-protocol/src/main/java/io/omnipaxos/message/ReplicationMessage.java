@@ -12,35 +12,6 @@ import java.util.List;
  */
 public sealed interface ReplicationMessage extends Message {
 
-    /** Handles each kind. */
-    interface Visitor {
-        void prepareRequest(long from, PrepareRequest request);
-
-        void prepare(long from, Prepare prepare);
-
-        void promise(long from, Promise promise);
-
-        void acceptSync(long from, AcceptSync sync);
-
-        void acceptDecide(long from, AcceptDecide accept);
-
-        void decide(long from, Decide decide);
-
-        void accepted(long from, Accepted accepted);
-
-        void notAccepted(long from, NotAccepted refused);
-
-        void forwardedAppend(long from, ForwardedAppend forwarded);
-
-        void appendRefused(long from, AppendRefused refused);
-
-        void readIndexRequest(long from, ReadIndexRequest request);
-
-        void readIndexAnswer(long from, ReadIndexAnswer answer);
-    }
-
-    void accept(long from, Visitor visitor);
-
     /** What any node, member or not, may ask of the leader, and the answers. */
     sealed interface Service extends ReplicationMessage
             permits ForwardedAppend, AppendRefused, ReadIndexRequest, ReadIndexAnswer {}
@@ -50,12 +21,7 @@ public sealed interface ReplicationMessage extends Message {
      *
      * @param promise the highest ballot that the sender has promised; a leader of a lower ballot ignores this
      */
-    record PrepareRequest(Ballot promise) implements ReplicationMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.prepareRequest(from, this);
-        }
-    }
+    record PrepareRequest(Ballot promise) implements ReplicationMessage {}
 
     /**
      * A candidate asks for a promise.
@@ -67,12 +33,7 @@ public sealed interface ReplicationMessage extends Message {
      * @param released a ballot whose leader has given up its lease for this candidate, or {@link Ballot#NONE}
      */
     record Prepare(Ballot ballot, long decidedIndex, Ballot acceptedRound, long acceptedIndex, Ballot released)
-            implements ReplicationMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.prepare(from, this);
-        }
-    }
+            implements ReplicationMessage {}
 
     /**
      * The sender takes part in no ballot below this one any more.
@@ -95,10 +56,6 @@ public sealed interface ReplicationMessage extends Message {
             long firstIndex,
             List<LogEntry> entries)
             implements ReplicationMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.promise(from, this);
-        }
 
         /** Whether nothing is left that the candidate may lack. */
         public boolean isComplete() {
@@ -135,12 +92,7 @@ public sealed interface ReplicationMessage extends Message {
      * @param decidedIndex how much of the leader's log is decided
      */
     record AcceptSync(Ballot ballot, Nonce nonce, long firstIndex, List<LogEntry> entries, long decidedIndex)
-            implements ReplicationMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.acceptSync(from, this);
-        }
-    }
+            implements ReplicationMessage {}
 
     /**
      * The leader extends the log of a follower that is in step.
@@ -151,12 +103,7 @@ public sealed interface ReplicationMessage extends Message {
      * @param decidedIndex how much of the leader's log is decided
      */
     record AcceptDecide(Ballot ballot, long firstIndex, List<LogEntry> entries, long decidedIndex)
-            implements ReplicationMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.acceptDecide(from, this);
-        }
-    }
+            implements ReplicationMessage {}
 
     /**
      * More of the leader's log is decided.
@@ -164,12 +111,7 @@ public sealed interface ReplicationMessage extends Message {
      * @param ballot the leader's ballot
      * @param decidedIndex how much is decided
      */
-    record Decide(Ballot ballot, long decidedIndex) implements ReplicationMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.decide(from, this);
-        }
-    }
+    record Decide(Ballot ballot, long decidedIndex) implements ReplicationMessage {}
 
     /**
      * The follower's log, up to this index, is durable and was accepted in this ballot.
@@ -177,36 +119,21 @@ public sealed interface ReplicationMessage extends Message {
      * @param ballot the ballot
      * @param acceptedIndex the last such index; an earlier message may carry a higher one
      */
-    record Accepted(Ballot ballot, long acceptedIndex) implements ReplicationMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.accepted(from, this);
-        }
-    }
+    record Accepted(Ballot ballot, long acceptedIndex) implements ReplicationMessage {}
 
     /**
      * The sender has promised a higher ballot than that of the message that it answers.
      *
      * @param promise the sender's promise
      */
-    record NotAccepted(Ballot promise) implements ReplicationMessage {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.notAccepted(from, this);
-        }
-    }
+    record NotAccepted(Ballot promise) implements ReplicationMessage {}
 
     /**
      * A follower passes commands to the leader.
      *
      * @param commands in the order in which they were proposed, at least one
      */
-    record ForwardedAppend(List<Command> commands) implements Service {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.forwardedAppend(from, this);
-        }
-    }
+    record ForwardedAppend(List<Command> commands) implements Service {}
 
     /**
      * The receiver of a {@link ForwardedAppend} has not put these commands into the log on account of it.
@@ -214,12 +141,7 @@ public sealed interface ReplicationMessage extends Message {
      * @param ids the commands refused, at least one
      * @param overloaded whether it leads but has too much waiting; otherwise it does not lead
      */
-    record AppendRefused(List<ProposalId> ids, boolean overloaded) implements Service {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.appendRefused(from, this);
-        }
-    }
+    record AppendRefused(List<ProposalId> ids, boolean overloaded) implements Service {}
 
     /**
      * Asks the leader for an index up to which a node must have applied before it may answer a read.
@@ -227,12 +149,7 @@ public sealed interface ReplicationMessage extends Message {
      * @param boot the boot counter of the asking node
      * @param number names the request within that boot
      */
-    record ReadIndexRequest(long boot, long number) implements Service {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.readIndexRequest(from, this);
-        }
-    }
+    record ReadIndexRequest(long boot, long number) implements Service {}
 
     /**
      * The answer to a {@link ReadIndexRequest}.
@@ -241,10 +158,5 @@ public sealed interface ReplicationMessage extends Message {
      * @param number as in the request
      * @param index the index, or -1 if the asked node does not lead
      */
-    record ReadIndexAnswer(long boot, long number, long index) implements Service {
-        @Override
-        public void accept(long from, Visitor visitor) {
-            visitor.readIndexAnswer(from, this);
-        }
-    }
+    record ReadIndexAnswer(long boot, long number, long index) implements Service {}
 }

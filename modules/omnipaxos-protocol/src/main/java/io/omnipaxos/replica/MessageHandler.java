@@ -2,6 +2,7 @@ package io.omnipaxos.replica;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.message.ElectionMessage;
+import io.omnipaxos.message.LearningMessage;
 import io.omnipaxos.message.LeaseMessage;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.message.ReplicationMessage;
@@ -16,8 +17,6 @@ final class MessageHandler {
     private final Proposals proposals;
     private final GivenGrants grants;
     private final Consumer<Ballot> takeOver;
-    private final LeaseMessage.Visitor leaseMessages = new LeaseMessages();
-    private final ReplicationMessage.Visitor replicationMessages = new ReplicationMessages();
 
     MessageHandler(
             Parts parts,
@@ -35,118 +34,79 @@ final class MessageHandler {
     }
 
     void handle(long from, Message message) {
-        if (message instanceof ElectionMessage election) {
-            parts.election().handle(from, election);
-        } else if (message instanceof LeaseMessage lease) {
-            lease.accept(from, leaseMessages);
-        } else if (message instanceof ReplicationMessage replication) {
-            replication.accept(from, replicationMessages);
-        }
-    }
-
-    private final class LeaseMessages implements LeaseMessage.Visitor {
-
-        @Override
-        public void leaderHeartbeat(long from, LeaseMessage.LeaderHeartbeat heartbeat) {
-            if (heartbeat.ballot().pid() == from && grants.heartbeat(heartbeat)) {
-                leaders.heard(heartbeat);
-            }
-        }
-
-        @Override
-        public void heartbeatAnswer(long from, LeaseMessage.HeartbeatAnswer answer) {
-            own.answered(from, answer);
-        }
-
-        @Override
-        public void released(long from, LeaseMessage.Released released) {
-            Ballot ballot = released.ballot();
-            if (ballot.pid() != from) {
-                return;
-            }
-            parts.gate().release(ballot);
-            leaders.lost(ballot, "node " + from + " gave leadership up");
-            // After a pause somebody else may lead already: then the election finds out who.
-            if (released.takeOver() && ballot.equals(parts.paxos().promised()) && !parts.hasJustGoneOn()) {
-                takeOver.accept(ballot);
-            } else if (!released.takeOver() && ballot.equals(parts.paxos().promised())) {
-                own.yieldToSuccessor();
+        switch (message) {
+            case ElectionMessage election -> parts.election().handle(from, election);
+            case LeaseMessage lease -> lease(from, lease);
+            case ReplicationMessage replication -> replicate(from, replication);
+            case LearningMessage _ -> {
+                // The replica handles these in any configuration.
             }
         }
     }
 
-    private final class ReplicationMessages implements ReplicationMessage.Visitor {
-
-        @Override
-        public void prepareRequest(long from, ReplicationMessage.PrepareRequest request) {
-            parts.paxos().prepareRequest(from, request);
-        }
-
-        @Override
-        public void prepare(long from, ReplicationMessage.Prepare prepare) {
-            if (prepare.ballot().pid() == from) {
-                if (prepare.released().equals(parts.paxos().promised())) {
-                    parts.gate().release(prepare.released());
+    private void lease(long from, LeaseMessage message) {
+        switch (message) {
+            case LeaseMessage.LeaderHeartbeat heartbeat -> {
+                if (heartbeat.ballot().pid() == from && grants.heartbeat(heartbeat)) {
+                    leaders.heard(heartbeat);
                 }
-                parts.paxos().prepare(prepare);
             }
+            case LeaseMessage.HeartbeatAnswer answer -> own.answered(from, answer);
+            case LeaseMessage.Released released -> released(from, released);
         }
+    }
 
-        @Override
-        public void promise(long from, ReplicationMessage.Promise promise) {
-            parts.paxos().promise(from, promise);
+    private void released(long from, LeaseMessage.Released released) {
+        Ballot ballot = released.ballot();
+        if (ballot.pid() != from) {
+            return;
         }
+        parts.gate().release(ballot);
+        leaders.lost(ballot, "node " + from + " gave leadership up");
+        // After a pause somebody else may lead already: then the election finds out who.
+        if (released.takeOver() && ballot.equals(parts.paxos().promised()) && !parts.hasJustGoneOn()) {
+            takeOver.accept(ballot);
+        } else if (!released.takeOver() && ballot.equals(parts.paxos().promised())) {
+            own.yieldToSuccessor();
+        }
+    }
 
-        @Override
-        public void acceptSync(long from, ReplicationMessage.AcceptSync sync) {
-            if (sync.ballot().pid() == from) {
-                parts.paxos().acceptSync(sync);
+    private void replicate(long from, ReplicationMessage message) {
+        switch (message) {
+            case ReplicationMessage.PrepareRequest request -> parts.paxos().prepareRequest(from, request);
+            case ReplicationMessage.Prepare prepare -> {
+                if (prepare.ballot().pid() == from) {
+                    if (prepare.released().equals(parts.paxos().promised())) {
+                        parts.gate().release(prepare.released());
+                    }
+                    parts.paxos().prepare(prepare);
+                }
             }
-        }
-
-        @Override
-        public void acceptDecide(long from, ReplicationMessage.AcceptDecide accept) {
-            if (accept.ballot().pid() == from) {
-                parts.paxos().acceptDecide(accept);
+            case ReplicationMessage.Promise promise -> parts.paxos().promise(from, promise);
+            case ReplicationMessage.AcceptSync sync -> {
+                if (sync.ballot().pid() == from) {
+                    parts.paxos().acceptSync(sync);
+                }
             }
-        }
-
-        @Override
-        public void decide(long from, ReplicationMessage.Decide decide) {
-            if (decide.ballot().pid() == from) {
-                parts.paxos().decide(decide);
+            case ReplicationMessage.AcceptDecide accept -> {
+                if (accept.ballot().pid() == from) {
+                    parts.paxos().acceptDecide(accept);
+                }
             }
-        }
-
-        @Override
-        public void accepted(long from, ReplicationMessage.Accepted accepted) {
-            parts.paxos().accepted(from, accepted);
-        }
-
-        @Override
-        public void notAccepted(long from, ReplicationMessage.NotAccepted refused) {
-            own.heard(from);
-            parts.paxos().notAccepted(from, refused);
-        }
-
-        @Override
-        public void forwardedAppend(long from, ReplicationMessage.ForwardedAppend forwarded) {
-            proposals.forwarded(from, forwarded);
-        }
-
-        @Override
-        public void appendRefused(long from, ReplicationMessage.AppendRefused refused) {
-            proposals.refused(refused);
-        }
-
-        @Override
-        public void readIndexRequest(long from, ReplicationMessage.ReadIndexRequest request) {
-            proposals.readIndexRequest(from, request);
-        }
-
-        @Override
-        public void readIndexAnswer(long from, ReplicationMessage.ReadIndexAnswer answer) {
-            proposals.readIndexAnswer(answer);
+            case ReplicationMessage.Decide decide -> {
+                if (decide.ballot().pid() == from) {
+                    parts.paxos().decide(decide);
+                }
+            }
+            case ReplicationMessage.Accepted accepted -> parts.paxos().accepted(from, accepted);
+            case ReplicationMessage.NotAccepted refused -> {
+                own.heard(from);
+                parts.paxos().notAccepted(from, refused);
+            }
+            case ReplicationMessage.ForwardedAppend forwarded -> proposals.forwarded(from, forwarded);
+            case ReplicationMessage.AppendRefused refused -> proposals.refused(refused);
+            case ReplicationMessage.ReadIndexRequest request -> proposals.readIndexRequest(from, request);
+            case ReplicationMessage.ReadIndexAnswer answer -> proposals.readIndexAnswer(answer);
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** An election that elects when a test says so, as far as the gate allows it. */
-public final class ScriptedElection implements Election, ElectionMessage.Visitor {
+public final class ScriptedElection implements Election {
 
     private final List<Outgoing> outgoing = new ArrayList<>();
     private final Map<Long, HeartbeatRequest> asked = new TreeMap<>();
@@ -79,11 +79,16 @@ public final class ScriptedElection implements Election, ElectionMessage.Visitor
 
     @Override
     public void handle(long from, ElectionMessage message) {
-        message.accept(from, this);
+        switch (message) {
+            case HeartbeatRequest request -> heartbeatRequest(from, request);
+            case HeartbeatReply reply -> heartbeatReply(from, reply);
+            default -> {
+                // It belongs to an election with votes.
+            }
+        }
     }
 
-    @Override
-    public void heartbeatRequest(long from, HeartbeatRequest request) {
+    private void heartbeatRequest(long from, HeartbeatRequest request) {
         asked.put(from, request);
         answer(from, request);
     }
@@ -92,8 +97,7 @@ public final class ScriptedElection implements Election, ElectionMessage.Visitor
         outgoing.add(new Outgoing(from, new HeartbeatReply(request.boot(), request.round(), own, leader, happy)));
     }
 
-    @Override
-    public void heartbeatReply(long from, HeartbeatReply reply) {
+    private void heartbeatReply(long from, HeartbeatReply reply) {
         peers.put(from, new PeerView(reply.ballot(), reply.leader(), reply.happy()));
     }
 

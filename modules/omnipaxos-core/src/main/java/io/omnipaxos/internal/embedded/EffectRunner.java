@@ -36,7 +36,7 @@ final class EffectRunner {
     private final Storage storage;
     private final Consumer<LogWrite> logged;
     private final LongConsumer applier;
-    private final Notice.Visitor notices;
+    private final Consumer<Notice> notices;
     private final LongSupplier nanoTime;
     private final LongConsumer synced;
 
@@ -55,7 +55,7 @@ final class EffectRunner {
             Storage storage,
             Consumer<LogWrite> logged,
             LongConsumer applier,
-            Notice.Visitor notices,
+            Consumer<Notice> notices,
             LongSupplier nanoTime,
             LongConsumer synced) {
         this.leases = leases;
@@ -101,7 +101,7 @@ final class EffectRunner {
         }
         effects.notices().forEach(notice -> {
             if (!pauses || isAboutLeadership(notice)) {
-                notice.accept(notices);
+                notices.accept(notice);
             }
         });
     }
@@ -160,7 +160,7 @@ final class EffectRunner {
         if (!isWriting()) {
             applier.accept(done.effects().applyThrough());
         }
-        done.notices().forEach(notice -> notice.accept(notices));
+        done.notices().forEach(notices);
     }
 
     private void send(List<Envelope> envelopes) {

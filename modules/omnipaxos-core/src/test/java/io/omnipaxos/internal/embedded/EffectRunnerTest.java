@@ -57,7 +57,7 @@ class EffectRunnerTest {
             new Disk(),
             write -> happened.add("log from " + write.firstIndex()),
             through -> happened.add("apply through " + through),
-            new Told(),
+            _ -> happened.add("told"),
             () -> nanos,
             took -> happened.add("synced in " + took));
 
@@ -133,7 +133,14 @@ class EffectRunnerTest {
             }
         };
         EffectRunner writing = new EffectRunner(
-                lease -> {}, new Wire(), strict, write -> {}, through -> {}, new Told(), () -> 0, took -> {});
+                lease -> {},
+                new Wire(),
+                strict,
+                write -> {},
+                through -> {},
+                _ -> happened.add("told"),
+                () -> 0,
+                took -> {});
         WriteBatch lowering = WriteBatch.promise(BALLOT).then(WriteBatch.largestGrant(5));
 
         for (WriteBatch batch : List.of(WriteBatch.largestGrant(60), lowering)) {
@@ -236,63 +243,6 @@ class EffectRunnerTest {
         @Override
         public void write(SnapshotPart part) {
             happened.add("store piece from " + part.offset());
-        }
-    }
-
-    private final class Told implements Notice.Visitor {
-        @Override
-        public void granted(Notice.Granted granted) {
-            happened.add("told");
-        }
-
-        @Override
-        public void ending(Notice.Ending ending) {
-            happened.add("told");
-        }
-
-        @Override
-        public void endingRefused(Notice.EndingRefused refused) {
-            happened.add("told");
-        }
-
-        @Override
-        public void revoked(Notice.Revoked revoked) {
-            happened.add("told");
-        }
-
-        @Override
-        public void leaderChanged(Notice.LeaderChanged changed) {
-            happened.add("told");
-        }
-
-        @Override
-        public void refused(Notice.Refused refused) {
-            happened.add("told");
-        }
-
-        @Override
-        public void readIndex(Notice.ReadIndex readIndex) {
-            happened.add("told");
-        }
-
-        @Override
-        public void reconfigurationRefused(Notice.ReconfigurationRefused refused) {
-            happened.add("told");
-        }
-
-        @Override
-        public void configured(Notice.Configured configured) {
-            happened.add("told");
-        }
-
-        @Override
-        public void eligibility(Notice.Eligibility eligibility) {
-            happened.add("told");
-        }
-
-        @Override
-        public void difference(Notice.Difference difference) {
-            happened.add("told");
         }
     }
 }

@@ -84,7 +84,7 @@ public final class RaftElection extends VotingElection {
     }
 
     @Override
-    public void keepAliveReply(long from, KeepAliveReply reply) {
+    void keepAliveReply(long from, KeepAliveReply reply) {
         adopt(reply.term(), from);
         answered.add(from);
     }
@@ -128,7 +128,7 @@ public final class RaftElection extends VotingElection {
     }
 
     @Override
-    public void voteRequest(long from, VoteRequest request) {
+    void voteRequest(long from, VoteRequest request) {
         if (!request.trial()) {
             super.voteRequest(from, request);
             return;
@@ -139,7 +139,7 @@ public final class RaftElection extends VotingElection {
     }
 
     @Override
-    public void vote(long from, Vote vote) {
+    void vote(long from, Vote vote) {
         if (!vote.trial() || !vote.granted()) {
             super.vote(from, vote);
         } else if (vote.term() == term() + 1 && !hasHeardLeaderLately()) {

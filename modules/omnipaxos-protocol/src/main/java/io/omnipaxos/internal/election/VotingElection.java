@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A vote is a promise of this node, so it is durable before it is sent, and the gate holds it back while a lease is granted
  * to another ballot.
  */
-public abstract class VotingElection implements Election, ElectionMessage.Visitor {
+public abstract class VotingElection implements Election {
 
     private static final int KEEP_ALIVES_PER_TIMEOUT = 5;
 
@@ -323,22 +323,21 @@ public abstract class VotingElection implements Election, ElectionMessage.Visito
     @Override
     public final void handle(long from, ElectionMessage message) {
         if (peers.contains(from)) {
-            message.accept(from, this);
+            switch (message) {
+                case VoteRequest request -> voteRequest(from, request);
+                case Vote vote -> vote(from, vote);
+                case KeepAlive keepAlive -> keepAlive(from, keepAlive);
+                case ElectionMessage.KeepAliveReply reply -> keepAliveReply(from, reply);
+                case HeartbeatRequest _, HeartbeatReply _ -> {
+                    // It belongs to Ballot Leader Election.
+                }
+            }
         }
     }
 
-    @Override
-    public final void heartbeatRequest(long from, HeartbeatRequest request) {
-        // of Ballot Leader Election
-    }
+    void keepAliveReply(long from, ElectionMessage.KeepAliveReply reply) {}
 
-    @Override
-    public final void heartbeatReply(long from, HeartbeatReply reply) {
-        // of Ballot Leader Election
-    }
-
-    @Override
-    public void voteRequest(long from, VoteRequest request) {
+    void voteRequest(long from, VoteRequest request) {
         if (request.term() < term) {
             heardOlderTerm(from);
             return;
@@ -353,16 +352,14 @@ public abstract class VotingElection implements Election, ElectionMessage.Visito
         }
     }
 
-    @Override
-    public void vote(long from, Vote vote) {
+    void vote(long from, Vote vote) {
         adopt(vote.term(), from);
         if (isCandidate() && vote.granted() && vote.term() == term) {
             votes.add(from);
         }
     }
 
-    @Override
-    public final void keepAlive(long from, KeepAlive keepAlive) {
+    private void keepAlive(long from, KeepAlive keepAlive) {
         Ballot ballot = keepAlive.ballot();
         if (ballot.pid() != from || ballot.configurationId() != configuration.id()) {
             return;
