@@ -107,25 +107,22 @@ final class Durability {
     private boolean isBackedByTheDisk(Envelope envelope, DurableState stored) {
         long pid = envelope.from();
         Message message = envelope.message();
-        if (message instanceof ReplicationMessage.Prepare prepare) {
-            return hasPromised(stored, prepare.ballot());
-        } else if (message instanceof ReplicationMessage.Promise promise) {
-            return hasPromised(stored, promise.ballot());
-        } else if (message instanceof ReplicationMessage.NotAccepted refusal) {
-            return hasPromised(stored, refusal.promise());
-        } else if (message instanceof ReplicationMessage.Accepted acknowledgement) {
-            return hasAccepted(pid, acknowledgement.ballot(), acknowledgement.acceptedIndex());
-        } else if (message instanceof HeartbeatAnswer answer) {
-            return hasAccepted(pid, answer.ballot(), answer.acceptedIndex())
-                    && (!answer.granted() || hasGranted(stored, answer));
-        } else if (message instanceof LearningMessage.Fetch fetch) {
-            return fetch.nextIndex() - 1 <= stored.acceptedIndex();
-        } else if (message instanceof LearningMessage.IntroductionAnswer answer) {
-            return !answer.asked().equals(answer.known())
-                    || knows(stored.membership(), answer.known())
-                    || hasJoinedSince(envelope, stored.membership());
-        }
-        return true;
+        return switch (message) {
+            case ReplicationMessage.Prepare prepare -> hasPromised(stored, prepare.ballot());
+            case ReplicationMessage.Promise promise -> hasPromised(stored, promise.ballot());
+            case ReplicationMessage.NotAccepted refusal -> hasPromised(stored, refusal.promise());
+            case ReplicationMessage.Accepted acknowledgement ->
+                hasAccepted(pid, acknowledgement.ballot(), acknowledgement.acceptedIndex());
+            case HeartbeatAnswer answer ->
+                hasAccepted(pid, answer.ballot(), answer.acceptedIndex())
+                        && (!answer.granted() || hasGranted(stored, answer));
+            case LearningMessage.Fetch fetch -> fetch.nextIndex() - 1 <= stored.acceptedIndex();
+            case LearningMessage.IntroductionAnswer answer ->
+                !answer.asked().equals(answer.known())
+                        || knows(stored.membership(), answer.known())
+                        || hasJoinedSince(envelope, stored.membership());
+            default -> true;
+        };
     }
 
     /**
@@ -159,15 +156,12 @@ final class Durability {
     }
 
     private static long decidedIndex(Message message) {
-        if (message instanceof LeaderHeartbeat heartbeat) {
-            return heartbeat.decidedIndex();
-        } else if (message instanceof ReplicationMessage.AcceptDecide accept) {
-            return accept.decidedIndex();
-        } else if (message instanceof ReplicationMessage.Decide decide) {
-            return decide.decidedIndex();
-        } else if (message instanceof ReplicationMessage.ReadIndexAnswer answer) {
-            return answer.index();
-        }
-        return 0;
+        return switch (message) {
+            case LeaderHeartbeat heartbeat -> heartbeat.decidedIndex();
+            case ReplicationMessage.AcceptDecide accept -> accept.decidedIndex();
+            case ReplicationMessage.Decide decide -> decide.decidedIndex();
+            case ReplicationMessage.ReadIndexAnswer answer -> answer.index();
+            default -> 0;
+        };
     }
 }

@@ -173,21 +173,15 @@ final class SimulatedNetwork {
 
     /** The bytes of entries or of a snapshot in a message. */
     static long contentBytes(Message message) {
-        long content = 0;
-        if (message instanceof AcceptDecide accept) {
-            content = size(accept.entries());
-        } else if (message instanceof AcceptSync sync) {
-            content = size(sync.entries());
-        } else if (message instanceof Promise promise) {
-            content = size(promise.entries());
-        } else if (message instanceof Decided decided) {
-            content = size(decided.entries());
-        } else if (message instanceof SnapshotPiece piece) {
-            content = piece.bytes().length;
-        } else if (message instanceof ForwardedAppend forwarded) {
-            content = size(forwarded.commands());
-        }
-        return content;
+        return switch (message) {
+            case AcceptDecide accept -> size(accept.entries());
+            case AcceptSync sync -> size(sync.entries());
+            case Promise promise -> size(promise.entries());
+            case Decided decided -> size(decided.entries());
+            case SnapshotPiece piece -> piece.bytes().length;
+            case ForwardedAppend forwarded -> size(forwarded.commands());
+            default -> 0;
+        };
     }
 
     private static long size(List<? extends LogEntry> entries) {

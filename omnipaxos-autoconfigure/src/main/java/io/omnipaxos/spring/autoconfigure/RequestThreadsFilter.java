@@ -2,7 +2,6 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.internal.concurrent.RequestThreads;
-import io.omnipaxos.internal.concurrent.VirtualThreads;
 import io.omnipaxos.internal.lifecycle.WebThreads;
 import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.leadership.Leader;
@@ -38,7 +37,7 @@ final class RequestThreadsFilter implements Filter {
     @SuppressWarnings("try")
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        boolean counts = !VirtualThreads.isCurrent() && RequestThreads.current() == null;
+        boolean counts = !Thread.currentThread().isVirtual() && RequestThreads.current() == null;
         try (RequestThreads.Request entered = counts ? threads.obtain().enter() : null) {
             chain.doFilter(request, response);
         }

@@ -154,31 +154,31 @@ final class RowFormat {
 
     private static void put(ByteBuffer target, Change change) {
         int start = target.putInt(0).position();
-        if (change instanceof Change.Append append) {
-            EntryEncoding.putEntry(target.put(APPEND), append.command());
-        } else if (change instanceof Change.Open open) {
-            Participant participant = open.participant();
-            target.put(OPEN).putLong(open.session()).put((byte) (open.candidate() ? 1 : 0));
-            target.putLong(participant.pid()).putInt(participant.priority());
-            EntryEncoding.putText(target, participant.url());
-            EntryEncoding.putText(target, participant.version());
-            target.putInt(participant.supportedLevel()).putInt(participant.allowedLevel());
-            NodeProfile profile = open.profile();
-            if (profile != null) {
-                EntryEncoding.putText(target, profile.name());
-                EntryEncoding.putText(target, profile.applicationVersion());
-                target.putLong(profile.incarnation()).putLong(profile.uptimeMillis());
-                if (profile.lastChoice()) {
-                    target.put((byte) 1);
+        switch (change) {
+            case Change.Append append -> EntryEncoding.putEntry(target.put(APPEND), append.command());
+            case Change.Open open -> {
+                Participant participant = open.participant();
+                target.put(OPEN).putLong(open.session()).put((byte) (open.candidate() ? 1 : 0));
+                target.putLong(participant.pid()).putInt(participant.priority());
+                EntryEncoding.putText(target, participant.url());
+                EntryEncoding.putText(target, participant.version());
+                target.putInt(participant.supportedLevel()).putInt(participant.allowedLevel());
+                NodeProfile profile = open.profile();
+                if (profile != null) {
+                    EntryEncoding.putText(target, profile.name());
+                    EntryEncoding.putText(target, profile.applicationVersion());
+                    target.putLong(profile.incarnation()).putLong(profile.uptimeMillis());
+                    if (profile.lastChoice()) {
+                        target.put((byte) 1);
+                    }
                 }
             }
-        } else if (change instanceof Change.Close close) {
-            target.put(CLOSE).putLong(close.session());
-        } else if (change instanceof Change.Assign assign) {
-            EntryEncoding.putText(target.put(ASSIGN), assign.name());
-            target.putLong(assign.session());
-        } else {
-            target.put(RECOVER).putLong(((Change.Recover) change).index());
+            case Change.Close close -> target.put(CLOSE).putLong(close.session());
+            case Change.Assign assign -> {
+                EntryEncoding.putText(target.put(ASSIGN), assign.name());
+                target.putLong(assign.session());
+            }
+            case Change.Recover recover -> target.put(RECOVER).putLong(recover.index());
         }
         target.putInt(start - Integer.BYTES, target.position() - start);
     }

@@ -140,20 +140,18 @@ public final class EntryEncoding {
     }
 
     public static void putEntry(ByteBuffer target, LogEntry entry) {
-        if (entry instanceof Command command) {
-            target.put(command.addressed() ? SERVICE_COMMAND : COMMAND)
-                    .putLong(command.id().pid())
-                    .putLong(command.id().boot())
-                    .putLong(command.id().sequence())
-                    .putLong(command.oldestPending())
-                    .putLong(command.fencingToken())
-                    .put(command.payload());
-        } else if (entry instanceof LeadershipEntry leadership) {
-            putBallot(target.put(LEADERSHIP), leadership.ballot());
-        } else if (entry instanceof StopSign stopSign) {
-            putConfiguration(target.put(STOP_SIGN).putLong(stopSign.firstLeader()), stopSign.next());
-        } else {
-            throw new IllegalArgumentException("no encoding is known for " + entry);
+        switch (entry) {
+            case Command command ->
+                target.put(command.addressed() ? SERVICE_COMMAND : COMMAND)
+                        .putLong(command.id().pid())
+                        .putLong(command.id().boot())
+                        .putLong(command.id().sequence())
+                        .putLong(command.oldestPending())
+                        .putLong(command.fencingToken())
+                        .put(command.payload());
+            case LeadershipEntry leadership -> putBallot(target.put(LEADERSHIP), leadership.ballot());
+            case StopSign stopSign ->
+                putConfiguration(target.put(STOP_SIGN).putLong(stopSign.firstLeader()), stopSign.next());
         }
     }
 

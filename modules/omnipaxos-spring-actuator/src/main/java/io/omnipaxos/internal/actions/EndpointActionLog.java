@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.actions;
 
-import java.lang.reflect.Method;
 import java.security.Principal;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +14,6 @@ import org.springframework.boot.actuate.endpoint.invoke.OperationInvoker;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
 import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
-import org.springframework.util.ReflectionUtils;
 
 /** Logs every operation of the endpoint that is not a read, over HTTP and JMX. */
 public final class EndpointActionLog implements OperationInvokerAdvisor {
@@ -48,22 +46,10 @@ public final class EndpointActionLog implements OperationInvokerAdvisor {
         if (user != null) {
             return user;
         }
-        Subject subject = jmxSubject();
+        // Spring Boot does not pass the user of a JMX connection on.
+        Subject subject = Subject.current();
         return subject == null
                 ? null
                 : subject.getPrincipals().stream().findFirst().orElse(null);
-    }
-
-    /** Spring Boot does not pass the user of a JMX connection on. Java 18 has replaced the method that returns it. */
-    @SuppressWarnings("removal")
-    private static @Nullable Subject jmxSubject() {
-        Method current = ReflectionUtils.findMethod(Subject.class, "current");
-        // A native image has no metadata for the new method, and the old one throws from Java 23 on.
-        if (current == null && Runtime.version().feature() > 17) {
-            return null;
-        }
-        return current == null
-                ? Subject.getSubject(java.security.AccessController.getContext())
-                : (Subject) ReflectionUtils.invokeMethod(current, null);
     }
 }

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.fencing;
 
-import io.omnipaxos.internal.concurrent.VirtualThreads;
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
 import io.omnipaxos.internal.fencing.FencedDatabase.Fence;
 import io.omnipaxos.internal.jdbc.Pools;
@@ -45,7 +44,7 @@ final class SessionWatch {
         BestEffort.run("watch the session of a transaction", () -> {
             allowAbort(grants, isJoined);
             // A successor ends an identified session, even if its task has outlived the call by then.
-            if (VirtualThreads.isCurrent() || !grants.stream().allMatch(Grant::mayBeOutlived)) {
+            if (Thread.currentThread().isVirtual() || !grants.stream().allMatch(Grant::mayBeOutlived)) {
                 identifySessionInTime(isJoined && !bound.routesLate(), isAroundRun);
             }
         });
@@ -115,7 +114,10 @@ final class SessionWatch {
      */
     private void identifySessionInTime(boolean isConnected, boolean isAroundRun) {
         boolean isLazy = bound.isLazy();
-        if (isLazy && !isAroundRun && !bound.database().needsTags() && !VirtualThreads.isCurrent()) {
+        if (isLazy
+                && !isAroundRun
+                && !bound.database().needsTags()
+                && !Thread.currentThread().isVirtual()) {
             return;
         }
         // A job's run under JPA might never be identified later, because the provider's statements can bypass the hook.
@@ -137,7 +139,7 @@ final class SessionWatch {
             return;
         }
         tag();
-        if (VirtualThreads.isCurrent()) {
+        if (Thread.currentThread().isVirtual()) {
             prepareCancellation(fences.get(0).grant().settings);
         }
         if (!execution.isReadOnly()

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.lifecycle;
 
-import io.omnipaxos.internal.concurrent.VirtualThreads;
 import io.omnipaxos.internal.node.ComponentProblem;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
@@ -85,7 +84,9 @@ public final class Preparations implements ApplicationContextAware, ComponentPro
 
     /** Returns whether another thread of the web server may wait. If so, {@link #endRequestWait} must follow. */
     public boolean beginRequestWait() {
-        int limit = VirtualThreads.isCurrent() ? Integer.MAX_VALUE : Math.max(1, (int) (webThreads.obtain() * 0.75));
+        int limit = Thread.currentThread().isVirtual()
+                ? Integer.MAX_VALUE
+                : Math.max(1, (int) (webThreads.obtain() * 0.75));
         return waitingRequests.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;
     }
 

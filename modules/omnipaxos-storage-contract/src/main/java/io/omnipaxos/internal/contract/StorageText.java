@@ -68,16 +68,15 @@ public final class StorageText {
     }
 
     private static String entry(LogEntry entry) {
-        if (entry instanceof Command command) {
-            return "command " + command.id().pid() + "/" + command.id().boot() + "/"
-                    + command.id().sequence() + ", oldest pending " + command.oldestPending() + ", token "
-                    + command.fencingToken() + ": " + bytes(command.payload());
-        } else if (entry instanceof StopSign stopSign) {
-            return "stop-sign, first leader " + stopSign.firstLeader() + ", next " + configuration(stopSign.next());
-        } else if (entry instanceof LeadershipEntry leadership) {
-            return "leadership " + leadership.ballot();
-        }
-        throw new IllegalArgumentException("there are no words for " + entry);
+        return switch (entry) {
+            case Command command ->
+                "command " + command.id().pid() + "/" + command.id().boot() + "/"
+                        + command.id().sequence() + ", oldest pending " + command.oldestPending() + ", token "
+                        + command.fencingToken() + ": " + bytes(command.payload());
+            case StopSign stopSign ->
+                "stop-sign, first leader " + stopSign.firstLeader() + ", next " + configuration(stopSign.next());
+            case LeadershipEntry leadership -> "leadership " + leadership.ballot();
+        };
     }
 
     private static String configuration(ClusterConfiguration configuration) {

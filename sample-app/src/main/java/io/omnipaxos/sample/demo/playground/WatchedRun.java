@@ -158,24 +158,15 @@ final class WatchedRun {
 
     /** What the legend distinguishes. */
     static String kindOf(Message message) {
-        if (message instanceof ElectionMessage.VoteRequest) {
-            return "request";
-        }
-        if (message instanceof ElectionMessage.Vote) {
-            return "vote";
-        }
-        if (message instanceof ElectionMessage) {
-            return "heartbeat";
-        }
-        if (message instanceof LeaseMessage) {
-            return "lease";
-        }
-        if (message instanceof ReplicationMessage.Prepare || message instanceof ReplicationMessage.PrepareRequest) {
-            return "prepare";
-        }
-        if (message instanceof ReplicationMessage.Promise || message instanceof ReplicationMessage.NotAccepted) {
-            return "promise";
-        }
-        return message instanceof ReplicationMessage ? "accept" : "other";
+        return switch (message) {
+            case ElectionMessage.VoteRequest _ -> "request";
+            case ElectionMessage.Vote _ -> "vote";
+            case ElectionMessage _ -> "heartbeat";
+            case LeaseMessage _ -> "lease";
+            case ReplicationMessage.Prepare _, ReplicationMessage.PrepareRequest _ -> "prepare";
+            case ReplicationMessage.Promise _, ReplicationMessage.NotAccepted _ -> "promise";
+            case ReplicationMessage _ -> "accept";
+            default -> "other";
+        };
     }
 }

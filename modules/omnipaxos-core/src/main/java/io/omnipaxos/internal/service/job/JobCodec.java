@@ -124,78 +124,97 @@ final class JobCodec {
     }
 
     private static void write(JobCommand command, DataOutput out) throws IOException {
-        if (command instanceof Adopt adopt) {
-            out.writeByte(ADOPT);
-            write(adopt.turn(), out);
-            write(adopt.seen(), out);
-            out.writeLong(adopt.now());
-            out.writeBoolean(adopt.rerunInterrupted());
-            out.writeInt(adopt.schedules().size());
-            for (Declared schedule : adopt.schedules()) {
-                out.writeUTF(schedule.key());
-                out.writeBoolean(schedule.cron());
-                out.writeLong(schedule.cursor());
-                out.writeBoolean(schedule.reset());
+        switch (command) {
+            case Adopt adopt -> {
+                out.writeByte(ADOPT);
+                write(adopt.turn(), out);
+                write(adopt.seen(), out);
+                out.writeLong(adopt.now());
+                out.writeBoolean(adopt.rerunInterrupted());
+                out.writeInt(adopt.schedules().size());
+                for (Declared schedule : adopt.schedules()) {
+                    out.writeUTF(schedule.key());
+                    out.writeBoolean(schedule.cron());
+                    out.writeLong(schedule.cursor());
+                    out.writeBoolean(schedule.reset());
+                }
             }
-        } else if (command instanceof Start start) {
-            boolean level3 = start.claim().host() != null || start.claim().trigger() == Trigger.MANUAL_RERUN;
-            out.writeByte(level3 ? START_3 : START);
-            write(start.turn(), out);
-            write(start.claim(), out);
-            writeLongs(out, start.from(), start.to());
-            if (level3) {
-                writeOptional(start.claim().host(), out);
+            case Start start -> {
+                boolean level3 = start.claim().host() != null || start.claim().trigger() == Trigger.MANUAL_RERUN;
+                out.writeByte(level3 ? START_3 : START);
+                write(start.turn(), out);
+                write(start.claim(), out);
+                writeLongs(out, start.from(), start.to());
+                if (level3) {
+                    writeOptional(start.claim().host(), out);
+                }
             }
-        } else if (command instanceof Return returned) {
-            out.writeByte(RETURN);
-            write(returned.turn(), out);
-            write(returned.run(), out);
-            out.writeLong(returned.cursor());
-        } else if (command instanceof Advance advance) {
-            PassedTimes passed = advance.passed();
-            out.writeByte(passed != null ? ADVANCE_3 : ADVANCE);
-            write(advance.turn(), out);
-            out.writeUTF(advance.schedule());
-            writeLongs(out, advance.from(), advance.to(), advance.deferredUntil(), advance.missed(), advance.skipped());
-            if (passed != null) {
-                write(passed, out);
+            case Return returned -> {
+                out.writeByte(RETURN);
+                write(returned.turn(), out);
+                write(returned.run(), out);
+                out.writeLong(returned.cursor());
             }
-        } else if (command instanceof Finish finish) {
-            out.writeByte(finish.outcome().compareTo(Outcome.INTERRUPTED) > 0 ? FINISH_3 : FINISH);
-            write(finish.run(), out);
-            out.writeByte(finish.outcome().ordinal());
-            out.writeLong(finish.durationMillis());
-            writeOptional(finish.error(), out);
-            out.writeBoolean(finish.rerunInterrupted());
-        } else if (command instanceof Pause pause) {
-            out.writeByte(PAUSE);
-            out.writeBoolean(pause.paused());
-            out.writeLong(pause.now());
-        } else if (command instanceof RequestRun request) {
-            out.writeByte(REQUEST_RUN);
-            out.writeLong(request.now());
-        } else if (command instanceof RequestRerun request) {
-            out.writeByte(REQUEST_RERUN);
-            out.writeLong(request.time());
-        } else if (command instanceof Cancel cancel) {
-            out.writeByte(CANCEL);
-            out.writeInt(cancel.runs().size());
-            for (Turn run : cancel.runs()) {
-                write(run, out);
+            case Advance advance -> {
+                PassedTimes passed = advance.passed();
+                out.writeByte(passed != null ? ADVANCE_3 : ADVANCE);
+                write(advance.turn(), out);
+                out.writeUTF(advance.schedule());
+                writeLongs(
+                        out,
+                        advance.from(),
+                        advance.to(),
+                        advance.deferredUntil(),
+                        advance.missed(),
+                        advance.skipped());
+                if (passed != null) {
+                    write(passed, out);
+                }
             }
-        } else if (command instanceof Dismiss dismiss) {
-            out.writeByte(CANCEL);
-            out.writeInt(dismiss.time() == null ? DISMISS_ALL : DISMISS);
-            if (dismiss.time() != null) {
-                out.writeLong(dismiss.time());
+            case Finish finish -> {
+                out.writeByte(finish.outcome().compareTo(Outcome.INTERRUPTED) > 0 ? FINISH_3 : FINISH);
+                write(finish.run(), out);
+                out.writeByte(finish.outcome().ordinal());
+                out.writeLong(finish.durationMillis());
+                writeOptional(finish.error(), out);
+                out.writeBoolean(finish.rerunInterrupted());
             }
-        } else if (command instanceof Recall recall) {
-            out.writeByte(CANCEL);
-            out.writeInt(RECALL);
-            out.writeLong(recall.time());
-        } else {
-            out.writeByte(REMOVE);
-            out.writeLong(((Remove) command).lastSeen());
+            case Pause pause -> {
+                out.writeByte(PAUSE);
+                out.writeBoolean(pause.paused());
+                out.writeLong(pause.now());
+            }
+            case RequestRun request -> {
+                out.writeByte(REQUEST_RUN);
+                out.writeLong(request.now());
+            }
+            case RequestRerun request -> {
+                out.writeByte(REQUEST_RERUN);
+                out.writeLong(request.time());
+            }
+            case Cancel cancel -> {
+                out.writeByte(CANCEL);
+                out.writeInt(cancel.runs().size());
+                for (Turn run : cancel.runs()) {
+                    write(run, out);
+                }
+            }
+            case Dismiss dismiss -> {
+                out.writeByte(CANCEL);
+                out.writeInt(dismiss.time() == null ? DISMISS_ALL : DISMISS);
+                if (dismiss.time() != null) {
+                    out.writeLong(dismiss.time());
+                }
+            }
+            case Recall recall -> {
+                out.writeByte(CANCEL);
+                out.writeInt(RECALL);
+                out.writeLong(recall.time());
+            }
+            case Remove remove -> {
+                out.writeByte(REMOVE);
+                out.writeLong(remove.lastSeen());
+            }
         }
     }
 

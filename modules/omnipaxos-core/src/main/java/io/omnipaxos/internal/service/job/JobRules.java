@@ -83,30 +83,26 @@ final class JobRules {
     }
 
     private boolean accepts(JobCommand command) {
-        if (command instanceof Adopt adopt) {
-            return adopt(adopt);
-        } else if (command instanceof Start start) {
-            return takeTurn(start.turn()) && start(start);
-        } else if (command instanceof Return returned) {
-            return takeTurn(returned.turn()) && undo(returned);
-        } else if (command instanceof Advance advance) {
-            return takeTurn(advance.turn()) && advance(advance);
-        } else if (command instanceof Finish finish) {
-            return finish(finish);
-        } else if (command instanceof RequestRerun request) {
-            return requestRerun(request.time());
-        } else if (command instanceof Cancel cancel) {
-            return cancel(cancel);
-        } else if (command instanceof Pause pause) {
-            paused = pause.paused();
-            lastSeen = pause.now();
-        } else if (command instanceof RequestRun request) {
-            runRequested = true;
-            lastSeen = request.now();
-        } else {
-            return false;
-        }
-        return true;
+        return switch (command) {
+            case Adopt adopt -> adopt(adopt);
+            case Start start -> takeTurn(start.turn()) && start(start);
+            case Return returned -> takeTurn(returned.turn()) && undo(returned);
+            case Advance advance -> takeTurn(advance.turn()) && advance(advance);
+            case Finish finish -> finish(finish);
+            case RequestRerun request -> requestRerun(request.time());
+            case Cancel cancel -> cancel(cancel);
+            case Pause pause -> {
+                paused = pause.paused();
+                lastSeen = pause.now();
+                yield true;
+            }
+            case RequestRun request -> {
+                runRequested = true;
+                lastSeen = request.now();
+                yield true;
+            }
+            case JobCommand.Dismiss _, JobCommand.Recall _, Remove _ -> false;
+        };
     }
 
     /** Only the leader that adopted the job last may write, and only in order. */

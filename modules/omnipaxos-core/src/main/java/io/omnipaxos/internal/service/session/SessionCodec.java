@@ -41,41 +41,50 @@ final class SessionCodec {
     }
 
     private static void write(SessionCommand command, DataOutput out) throws IOException {
-        if (command instanceof Open open) {
-            out.writeByte(OPEN);
-            writeLongs(out, open.owner(), open.attempt(), open.pid(), open.durationNanos(), open.highestToken());
-        } else if (command instanceof Close close) {
-            out.writeByte(CLOSE);
-            writeLongs(out, close.session(), close.wallMillis());
-        } else if (command instanceof UpdateNames names) {
-            out.writeByte(UPDATE_NAMES);
-            out.writeLong(names.session());
-            out.writeInt(names.updates().size());
-            for (NameUpdate update : names.updates()) {
-                out.writeUTF(update.name());
-                writeConstant(out, update.candidacy());
-                writeLongs(out, update.releasedToken(), update.successor());
-                out.writeBoolean(update.pinned());
+        switch (command) {
+            case Open open -> {
+                out.writeByte(OPEN);
+                writeLongs(out, open.owner(), open.attempt(), open.pid(), open.durationNanos(), open.highestToken());
             }
-        } else if (command instanceof UpdateLock lock) {
-            out.writeByte(UPDATE_LOCK);
-            writeConstant(out, lock.action());
-            writeLongs(out, lock.session(), lock.request());
-            out.writeUTF(lock.key());
-            writeLongs(out, lock.keepUntilMillis(), lock.wallMillis());
-        } else if (command instanceof RevokeLock revoke) {
-            out.writeByte(REVOKE_LOCK);
-            out.writeUTF(revoke.key());
-            writeLongs(out, revoke.token(), revoke.keepUntilMillis(), revoke.wallMillis());
-        } else if (command instanceof RecordLock lock) {
-            out.writeByte(RECORD_LOCK);
-            writeLongs(out, lock.session(), lock.request());
-            out.writeUTF(lock.key());
-            writeLongs(out, lock.claim(), lock.token(), lock.sinceMillis(), lock.keepUntilMillis(), lock.wallMillis());
-            out.writeBoolean(lock.release());
-        } else {
-            out.writeByte(SWEEP);
-            out.writeLong(((Sweep) command).wallMillis());
+            case Close close -> {
+                out.writeByte(CLOSE);
+                writeLongs(out, close.session(), close.wallMillis());
+            }
+            case UpdateNames names -> {
+                out.writeByte(UPDATE_NAMES);
+                out.writeLong(names.session());
+                out.writeInt(names.updates().size());
+                for (NameUpdate update : names.updates()) {
+                    out.writeUTF(update.name());
+                    writeConstant(out, update.candidacy());
+                    writeLongs(out, update.releasedToken(), update.successor());
+                    out.writeBoolean(update.pinned());
+                }
+            }
+            case UpdateLock lock -> {
+                out.writeByte(UPDATE_LOCK);
+                writeConstant(out, lock.action());
+                writeLongs(out, lock.session(), lock.request());
+                out.writeUTF(lock.key());
+                writeLongs(out, lock.keepUntilMillis(), lock.wallMillis());
+            }
+            case RevokeLock revoke -> {
+                out.writeByte(REVOKE_LOCK);
+                out.writeUTF(revoke.key());
+                writeLongs(out, revoke.token(), revoke.keepUntilMillis(), revoke.wallMillis());
+            }
+            case RecordLock lock -> {
+                out.writeByte(RECORD_LOCK);
+                writeLongs(out, lock.session(), lock.request());
+                out.writeUTF(lock.key());
+                writeLongs(
+                        out, lock.claim(), lock.token(), lock.sinceMillis(), lock.keepUntilMillis(), lock.wallMillis());
+                out.writeBoolean(lock.release());
+            }
+            case Sweep sweep -> {
+                out.writeByte(SWEEP);
+                out.writeLong(sweep.wallMillis());
+            }
         }
     }
 

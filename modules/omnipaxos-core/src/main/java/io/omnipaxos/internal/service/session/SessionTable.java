@@ -132,22 +132,28 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
     }
 
     private void apply(long index, SessionCommand command) {
-        if (command instanceof SessionCommand.UpdateLock lock && sessions.containsKey(lock.session())) {
-            locks.update(index, lock);
-        } else if (command instanceof SessionCommand.RecordLock lock && sessions.containsKey(lock.session())) {
-            locks.record(index, lock);
-        } else if (command instanceof SessionCommand.UpdateNames batch && sessions.containsKey(batch.session())) {
-            batch.updates().forEach(update -> names.update(index, batch.session(), update));
-        } else if (command instanceof SessionCommand.Open open) {
-            tokens.raiseTo(open.highestToken());
-            changeSessions(all ->
+        switch (command) {
+            case SessionCommand.UpdateLock lock when sessions.containsKey(lock.session()) -> locks.update(index, lock);
+            case SessionCommand.RecordLock lock when sessions.containsKey(lock.session()) -> locks.record(index, lock);
+            case SessionCommand.UpdateNames batch when sessions.containsKey(batch.session()) ->
+                batch.updates().forEach(update -> names.update(index, batch.session(), update));
+            case SessionCommand.Open open -> {
+                tokens.raiseTo(open.highestToken());
+                changeSessions(all ->
                     all.put(index, new Session(index, open.owner(), open.attempt(), open.pid(), open.durationNanos())));
-        } else if (command instanceof SessionCommand.Close close && sessions.containsKey(close.session())) {
-            changeSessions(all -> all.remove(close.session()));
-            names.close(index, close.session());
-            locks.close(index, close.session(), close.wallMillis());
-        } else if (command instanceof SessionCommand.Sweep sweep) {
-            locks.sweep(index, sweep.wallMillis());
+            }
+            case SessionCommand.Close close when sessions.containsKey(close.session()) -> {
+                changeSessions(all -> all.remove(close.session()));
+                names.close(index, close.session());
+                locks.close(index, close.session(), close.wallMillis());
+            }
+            case SessionCommand.Sweep sweep -> locks.sweep(index, sweep.wallMillis());
+            case SessionCommand.UpdateLock _, SessionCommand.RecordLock _, SessionCommand.UpdateNames _, SessionCommand.Close _ -> {
+                // The session has ended.
+            }
+            case SessionCommand.RevokeLock _ -> {
+                // The caller applies it, because it has a result.
+            }
         }
     }
 

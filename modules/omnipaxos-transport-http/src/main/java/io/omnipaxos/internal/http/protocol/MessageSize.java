@@ -18,6 +18,7 @@ import io.omnipaxos.message.ReplicationMessage.AppendRefused;
 import io.omnipaxos.message.ReplicationMessage.ForwardedAppend;
 import io.omnipaxos.message.ReplicationMessage.Promise;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How many bytes a message takes on the wire, at most: what queues and batches are bounded by, so that nothing has to
@@ -39,49 +40,28 @@ public final class MessageSize {
     private MessageSize() {}
 
     public static long of(Message message) {
-        if (message instanceof AcceptDecide accept) {
-            return MESSAGE + entries(accept.entries());
-        }
-        if (message instanceof AcceptSync sync) {
-            return MESSAGE + entries(sync.entries());
-        }
-        if (message instanceof Promise promise) {
-            return MESSAGE + entries(promise.entries());
-        }
-        if (message instanceof ForwardedAppend forwarded) {
-            return MESSAGE + entries(forwarded.commands());
-        }
-        if (message instanceof Decided decided) {
-            return MESSAGE + entries(decided.entries());
-        }
-        if (message instanceof SnapshotPiece piece) {
+        return MESSAGE + switch (message) {
+            case AcceptDecide accept -> entries(accept.entries());
+            case AcceptSync sync -> entries(sync.entries());
+            case Promise promise -> entries(promise.entries());
+            case ForwardedAppend forwarded -> entries(forwarded.commands());
+            case Decided decided -> entries(decided.entries());
             // A stop-sign is hardly more than its configuration.
-            return (long) MESSAGE + new StopSign(piece.snapshot().configuration(), 0).size() + piece.bytes().length;
-        }
-        if (message instanceof Handshake handshake) {
-            return (long) MESSAGE
-                    + new StopSign(handshake.configuration(), 0).size()
-                    + (long) MEMBER
-                            * (handshake.storages().size()
-                                    + handshake.configuredNodes().size());
-        }
-        if (message instanceof AppendRefused refused) {
-            return MESSAGE + (long) PROPOSAL * refused.ids().size();
-        }
-        if (message instanceof Fingerprints fingerprints) {
-            return MESSAGE + (long) FINGERPRINT * fingerprints.fingerprints().size();
-        }
-        if (message instanceof SessionAges ages) {
-            return MESSAGE + (long) SESSION_AGE * ages.ageNanos().size();
-        }
-        NodeProfile profile = message instanceof Announcement announcement ? announcement.profile() : null;
+            case SnapshotPiece piece -> (long) new StopSign(piece.snapshot().configuration(), 0).size() + piece.bytes().length;
+            case Handshake handshake -> new StopSign(handshake.configuration(), 0).size()
+                    + (long) MEMBER * (handshake.storages().size() + handshake.configuredNodes().size());
+            case AppendRefused refused -> (long) PROPOSAL * refused.ids().size();
+            case Fingerprints fingerprints -> (long) FINGERPRINT * fingerprints.fingerprints().size();
+            case SessionAges ages -> (long) SESSION_AGE * ages.ageNanos().size();
+            case Announcement announcement -> membership(announcement.profile());
+            default -> 0L;
+        };
+    }
+
+    private static long membership(@Nullable NodeProfile profile) {
         MembershipReport report = profile == null ? null : profile.membership();
-        if (report != null) {
-            return MESSAGE
-                    + (long) MEMBER * report.unreached().size()
+        return report == null ? 0 : (long) MEMBER * report.unreached().size()
                     + entries(List.of(new StopSign(report.configured(), 0), new StopSign(report.current(), 0)));
-        }
-        return MESSAGE;
     }
 
     /** A closer bound for a message in a frame, where entries have no field names. */

@@ -89,16 +89,15 @@ public record Problem(
     }
 
     private static void write(JsonGenerator json, @Nullable Object value) {
-        if (value instanceof Map<?, ?> members) {
-            json.writeStartObject();
-            members.forEach((name, member) -> write(json.writeName(name.toString()), member));
-            json.writeEndObject();
-        } else if (value instanceof Number number) {
-            json.writeNumber(number.toString());
-        } else if (value == null) {
-            json.writeNull();
-        } else {
-            json.writeString(value.toString());
+        switch (value) {
+            case Map<?, ?> members -> {
+                json.writeStartObject();
+                members.forEach((name, member) -> write(json.writeName(name.toString()), member));
+                json.writeEndObject();
+            }
+            case Number number -> json.writeNumber(number.toString());
+            case null -> json.writeNull();
+            default -> json.writeString(value.toString());
         }
     }
 
