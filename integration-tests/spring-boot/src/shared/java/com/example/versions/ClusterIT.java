@@ -176,8 +176,8 @@ class ClusterIT {
     void actionsRejectUnknownFields() throws Exception {
         String members = isServlet() ? "[1,2,3]" : "\"1,2,3\"";
         for (Node node : nodes) {
-            HttpResponse<String> response = node.send(
-                    node.request(ENDPOINT, "{\"action\":\"reconfigure\",\"nodes\":" + members + ",\"misspelt\":1}"));
+            HttpResponse<String> response =
+                    node.send(node.request(ENDPOINT, "{\"action\":\"reconfigure\",\"nodes\":[1,2,3],\"misspelt\":1}"));
 
             assertThat(response.statusCode()).isEqualTo(400);
             assertThat(response.body()).contains("REFUSED", "misspelt");

@@ -77,10 +77,9 @@ public interface Leadership {
      * @return the result of the work
      * @throws NotLeaderException if this node does not lead; nothing was run
      */
-    @SuppressWarnings("try")
     default <T> T call(LongFunction<T> work) {
         try (Admission admission = admit();
-                Admission.Scope scope = admission.bind()) {
+                Admission.Scope _ = admission.bind()) {
             return work.apply(admission.fencingToken());
         }
     }

@@ -136,20 +136,18 @@ public final class WorkContext {
     }
 
     /** Returns a task that runs in this context on any thread. */
-    @SuppressWarnings("try")
     public Runnable wrap(Runnable task) {
         return () -> {
-            try (Admission.Scope scope = bind()) {
+            try (Admission.Scope _ = bind()) {
                 task.run();
             }
         };
     }
 
     /** Returns a task that runs in this context on any thread. */
-    @SuppressWarnings("try")
     public <T> Callable<T> wrapCallable(Callable<T> task) {
         return () -> {
-            try (Admission.Scope scope = bind()) {
+            try (Admission.Scope _ = bind()) {
                 return task.call();
             }
         };
@@ -278,7 +276,9 @@ public final class WorkContext {
         /** Ends the enclosed scopes first. Closed later, as coroutines can do, one would replace a context that has been bound since. */
         @Override
         void undo(State state) {
-            if (!state.open().isEmpty() && state.open().get(0) instanceof ContextScope inner && !inner.equals(this)) {
+            if (!state.open().isEmpty()
+                    && state.open().getFirst() instanceof ContextScope inner
+                    && !inner.equals(this)) {
                 inner.close();
                 undo(state());
                 return;

@@ -54,7 +54,7 @@ public interface FencedLocks {
             return result.get();
         } catch (InterruptedException interrupted) {
             if (!result.cancel(false)) {
-                CompletableFuture<?> unused = result.thenApply(lock -> lock.map(FencedLock::release));
+                var _ = result.thenApply(lock -> lock.map(FencedLock::release));
             }
             throw interrupted;
         } catch (ExecutionException failure) {

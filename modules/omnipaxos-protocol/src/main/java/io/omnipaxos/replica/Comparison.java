@@ -86,7 +86,7 @@ final class Comparison {
         if (different.isEmpty()) {
             return;
         }
-        Fingerprint theirs = there.get(different.get(0));
+        Fingerprint theirs = there.get(different.getFirst());
         String what = "up to index " + index + " node " + settings.pid() + " has applied " + here + ", but "
                 + (different.size() == 1 ? "node " : "nodes ") + different + " " + theirs
                 + " (checksums of entries and state)";

@@ -347,7 +347,7 @@ final class Reconfiguration {
         List<Long> inStep = next.nodes().stream()
                 .filter(pid -> candidates.containsKey(pid) || own.isInStep(pid))
                 .toList();
-        return inStep.stream().filter(own::isReadyToLead).findFirst().orElse(inStep.isEmpty() ? 0L : inStep.get(0));
+        return inStep.stream().filter(own::isReadyToLead).findFirst().orElse(inStep.isEmpty() ? 0L : inStep.getFirst());
     }
 
     private void giveUp(String reason) {

@@ -57,7 +57,7 @@ final class Teacher {
                 return snapshot;
             }
         }
-        SnapshotInfo newest = snapshots.isEmpty() ? null : snapshots.get(snapshots.size() - 1);
+        SnapshotInfo newest = snapshots.isEmpty() ? null : snapshots.getLast();
         // A received snapshot is in force as soon as its last piece has arrived, and is stored after this step.
         return newest == null || newest.index() < log.compactedIndex() ? null : newest;
     }

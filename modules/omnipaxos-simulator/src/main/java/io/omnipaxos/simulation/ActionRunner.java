@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 
 /** Does to a simulated cluster what a plan says: faults of machines and links, and what clients and operators ask for. */
 final class ActionRunner {
@@ -54,7 +53,7 @@ final class ActionRunner {
     void perform(Action action) {
         transcript.done(action);
         List<Long> given = action.arguments();
-        long pid = given.isEmpty() ? 0 : given.get(0);
+        long pid = given.isEmpty() ? 0 : given.getFirst();
         switch (action.kind()) {
             case START -> cluster.node(pid).start();
             case CRASH -> cluster.node(pid).crash(false);
@@ -106,13 +105,13 @@ final class ActionRunner {
             case READ -> clients.read(node);
             case WORK -> clients.work(node, given.get(1) * NANOS_PER_MILLI);
             case TRANSFER -> {
-                CompletableFuture<Boolean> unused = asked.leadership().transferTo(given.get(1));
+                var _ = asked.leadership().transferTo(given.get(1));
             }
             case RESIGN -> {
-                CompletableFuture<Boolean> unused = asked.leadership().resign();
+                var _ = asked.leadership().resign();
             }
             case SNAPSHOT -> {
-                CompletableFuture<Long> unused = asked.snapshot();
+                var _ = asked.snapshot();
             }
             default -> throw new IllegalArgumentException(kind + " is not asked of a node");
         }
@@ -122,7 +121,7 @@ final class ActionRunner {
         switch (kind) {
             case CUT -> link(given).cut(true);
             case CUT_BOTH -> both(given).forEach(link -> link.cut(true));
-            case ISOLATE -> network.forEachOf(given.get(0), link -> link.cut(true));
+            case ISOLATE -> network.forEachOf(given.getFirst(), link -> link.cut(true));
             case FLAP -> both(given).forEach(link -> link.flap(given.get(2) * NANOS_PER_MILLI));
             case SLOW_LINK -> link(given).conditions(LinkConditions.latency(given.get(2) * 1000));
             case BAD_LINK ->
@@ -139,11 +138,11 @@ final class ActionRunner {
     }
 
     private SimulatedLink link(List<Long> given) {
-        return network.link(given.get(0), given.get(1));
+        return network.link(given.getFirst(), given.get(1));
     }
 
     private List<SimulatedLink> both(List<Long> given) {
-        return List.of(network.link(given.get(0), given.get(1)), network.link(given.get(1), given.get(0)));
+        return List.of(network.link(given.getFirst(), given.get(1)), network.link(given.get(1), given.getFirst()));
     }
 
     private void heal(LinkConditions conditions) {
@@ -217,12 +216,12 @@ final class ActionRunner {
 
     private void reconfigure(List<Long> given) {
         List<Long> pids = given.subList(2, given.size());
-        Quorums quorums =
-                new Quorums(pids.size(), given.get(0).intValue(), given.get(1).intValue());
+        Quorums quorums = new Quorums(
+                pids.size(), given.getFirst().intValue(), given.get(1).intValue());
         ReconfigurationRequest request = new ReconfigurationRequest(new TreeSet<>(pids), quorums, new TreeMap<>(), 0);
         for (SimulatedNode leader : cluster.leaders()) {
             if (!leader.isPaused()) {
-                Object unused = leader.node().reconfigure(request);
+                Object _ = leader.node().reconfigure(request);
             }
         }
     }

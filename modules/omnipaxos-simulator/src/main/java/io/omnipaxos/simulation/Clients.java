@@ -9,7 +9,6 @@ import io.omnipaxos.node.Committed;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Who asks the nodes for something, and holds them to their answers. */
@@ -63,7 +62,7 @@ final class Clients {
         Operation read = new Operation(++lastNumber, Operation.Kind.READ, key, 0, 0);
         History.Call call = asked(node, read);
         SimulatedHost host = node.host();
-        CompletableFuture<Long> unused = node.node().readBarrier().whenComplete((index, failure) -> {
+        var _ = node.node().readBarrier().whenComplete((index, failure) -> {
             if (failure == null) {
                 long value = node.registers().value(key);
                 History.returned(call, timeline.now(), value);
@@ -83,7 +82,6 @@ final class Clients {
     }
 
     /** Lets leader-only work run on a node for some time, at whose end it writes. Nothing if the node does not lead. */
-    @SuppressWarnings("try")
     void work(SimulatedNode node, long nanos) {
         if (!node.isLeader() && node.host().isAheadOfTime()) {
             return;
@@ -107,7 +105,7 @@ final class Clients {
         node.host().after(nanos, () -> {
             checks.workEnded(work);
             try (admission;
-                    Admission.Scope scope = admission.bind()) {
+                    Admission.Scope _ = admission.bind()) {
                 append(node, operation(Operation.Kind.PUT, key, ++lastNumber, 0));
             }
         });
@@ -131,19 +129,17 @@ final class Clients {
         History.Call call = asked(node, operation);
         invariants.proposed(operation);
         SimulatedHost host = node.host();
-        CompletableFuture<Committed> unused = node.node()
-                .append(operation.toBytes())
-                .whenComplete((committed, failure) -> {
-                    transcript.told(node.pid(), host, () -> "answers " + operation + outcome(committed, failure));
-                    if (failure == null) {
-                        checksOf(node, committed.index())
-                                .ifPresent(checks -> checks.acknowledged(operation, committed.index()));
-                        History.returned(call, timeline.now(), Registers.isDone(committed.result()) ? 1 : 0);
-                    } else if (surelyNotDone(failure)) {
-                        Objects.requireNonNullElse(node.checks(), invariants).refused(operation);
-                        history.withdrawn(call);
-                    }
-                });
+        var _ = node.node().append(operation.toBytes()).whenComplete((committed, failure) -> {
+            transcript.told(node.pid(), host, () -> "answers " + operation + outcome(committed, failure));
+            if (failure == null) {
+                checksOf(node, committed.index())
+                        .ifPresent(checks -> checks.acknowledged(operation, committed.index()));
+                History.returned(call, timeline.now(), Registers.isDone(committed.result()) ? 1 : 0);
+            } else if (surelyNotDone(failure)) {
+                Objects.requireNonNullElse(node.checks(), invariants).refused(operation);
+                history.withdrawn(call);
+            }
+        });
     }
 
     private static Optional<Invariants> checksOf(SimulatedNode node, long index) {

@@ -62,7 +62,7 @@ final class ClusterHistories {
     @Nullable
     Cluster observe(long pid, Storage storage) {
         if (!separate) {
-            return clusters.get(0);
+            return clusters.getFirst();
         }
         DurableState state = storage.state();
         ClusterIdentity identity = StoredIdentity.of(state.membership()).identity();

@@ -25,13 +25,13 @@ final class PlanRules {
         }
         boolean ofLink = arguments.size() > 1 && action.kind().isPid(1) && action.kind() != ActionKind.TRANSFER;
         refuseUnless(
-                !ofLink || !arguments.get(0).equals(arguments.get(1)) || action.kind() == ActionKind.RECONFIGURE,
+                !ofLink || !arguments.getFirst().equals(arguments.get(1)) || action.kind() == ActionKind.RECONFIGURE,
                 action,
                 "a node has no link to itself");
         if (action.kind() == ActionKind.RECONFIGURE) {
-            Object unused = SettingsChange.configuration(arguments);
+            Object _ = SettingsChange.configuration(arguments);
         } else {
-            Object unused =
+            Object _ =
                     SettingsChange.apply(action, SimulationSettings.of(0, nodes).of(1));
         }
     }

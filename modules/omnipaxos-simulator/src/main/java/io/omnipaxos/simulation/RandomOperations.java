@@ -196,7 +196,7 @@ final class RandomOperations {
 
     private void loseDisks(boolean recover) {
         List<Long> order = some(size);
-        long survivor = order.get(0);
+        long survivor = order.getFirst();
         order.subList(draft.oneIn(3) ? random.nextInt(1, size) : 1, size).forEach(this::removeDisk);
         if (recover && draft.oneIn(3)) {
             order.forEach(this::startWithPowerCuts);
@@ -265,10 +265,11 @@ final class RandomOperations {
         switch (random.nextInt(8)) {
             case 0 -> partition();
             case 1 -> draft.add(ActionKind.ISOLATE, node());
-            case 2 -> draft.add(ActionKind.CUT, pair.get(0), pair.get(1));
-            case 3 -> draft.add(ActionKind.SLOW_LOG, pair.get(0), pair.get(1), draft.logarithmic(50, 4 * TIMEOUT));
+            case 2 -> draft.add(ActionKind.CUT, pair.getFirst(), pair.get(1));
+            case 3 -> draft.add(ActionKind.SLOW_LOG, pair.getFirst(), pair.get(1), draft.logarithmic(50, 4 * TIMEOUT));
             case 4 ->
-                draft.add(ActionKind.BAD_LINK, pair.get(0), pair.get(1), random.nextLong(500), random.nextLong(500));
+                draft.add(
+                        ActionKind.BAD_LINK, pair.getFirst(), pair.get(1), random.nextLong(500), random.nextLong(500));
             case 5 -> restart(node());
             default -> draft.add(ActionKind.HEAL);
         }

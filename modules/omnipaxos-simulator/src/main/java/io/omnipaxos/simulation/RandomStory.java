@@ -67,7 +67,7 @@ final class RandomStory {
      * hears of the candidate.
      */
     private void leaveCandidate() {
-        long candidate = nodes.get(0);
+        long candidate = nodes.getFirst();
         long late = nodes.get(1);
         List<Long> rest = nodes.subList(2, nodes.size());
         missMuch(late);
@@ -110,7 +110,7 @@ final class RandomStory {
      * learnt it without a promise to their leader.
      */
     private void delayPromise() {
-        long candidate = nodes.get(0);
+        long candidate = nodes.getFirst();
         long lagging = nodes.get(1);
         long late = nodes.get(2);
         List<Long> rest = nodes.subList(3, nodes.size());
@@ -149,7 +149,7 @@ final class RandomStory {
      * before it has the log of the third one.
      */
     private void returnWithLongEnd() {
-        long first = nodes.get(0);
+        long first = nodes.getFirst();
         List<Long> others = new ArrayList<>(nodes.subList(1, nodes.size()));
         // Any of them may lead next.
         long second = others.remove(draft.random.nextInt(others.size()));
@@ -200,7 +200,7 @@ final class RandomStory {
         isolate(pid);
         draft.pass(3 * TIMEOUT_MILLIS, 4 * TIMEOUT_MILLIS);
         for (int i = 2 + draft.random.nextInt(4); i > 0; i--) {
-            draft.add(ActionKind.PUT, nodes.get(0), 10 + draft.random.nextLong(20));
+            draft.add(ActionKind.PUT, nodes.getFirst(), 10 + draft.random.nextLong(20));
             draft.passUpTo(TIMEOUT_MILLIS / 5);
         }
         draft.add(ActionKind.HEAL);

@@ -68,7 +68,7 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
     @Nullable
     Violation violation() {
         try {
-            Report unused = run();
+            Report _ = run();
             return null;
         } catch (Violation broken) {
             return broken;
@@ -107,7 +107,7 @@ public record Scenario(SimulationSettings settings, List<Action> plan) {
         long end = plan.stream().mapToLong(Scenario::endMillis).max().orElse(0);
         simulation.run(Duration.ofMillis(end).plus(GLANCE));
         simulation.checkNodes();
-        Action last = plan.isEmpty() ? null : plan.get(plan.size() - 1);
+        Action last = plan.isEmpty() ? null : plan.getLast();
         boolean leadsInStar = settings.election() == ElectionAlgorithm.BALLOT;
         if (leadsInStar && last != null && last.kind() == ActionKind.RECOVER_AROUND && simulation.allMembersVote()) {
             // It may turn out that the node in the middle is no member any more: then nobody needs to lead.

@@ -153,7 +153,7 @@ final class ScenarioText {
                 number("snapshot-entries", usual.snapshotEntries()),
                 oneOf("election", usual.election(), ELECTIONS));
         // A node refuses what it cannot run with.
-        Object unused = settings.of(1);
+        Object _ = settings.of(1);
         return settings;
     }
 

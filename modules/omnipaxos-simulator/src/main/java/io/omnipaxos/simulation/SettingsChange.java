@@ -45,7 +45,7 @@ final class SettingsChange {
     static ClusterConfiguration configuration(List<Long> arguments) {
         List<Long> members = arguments.subList(2, arguments.size());
         return new ClusterConfiguration(
-                1, members, new Quorums(members.size(), toInt(arguments.get(0)), toInt(arguments.get(1))));
+                1, members, new Quorums(members.size(), toInt(arguments.getFirst()), toInt(arguments.get(1))));
     }
 
     private static int toInt(long value) {

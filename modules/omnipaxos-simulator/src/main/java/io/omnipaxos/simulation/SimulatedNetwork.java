@@ -147,7 +147,7 @@ final class SimulatedNetwork {
         }
         endpoint.host().now(() -> {
             watcher.arrived(envelope);
-            boolean unused = endpoint.receiver().received(envelope);
+            boolean _ = endpoint.receiver().received(envelope);
         });
         if (!link.connected) {
             link.connected = true;

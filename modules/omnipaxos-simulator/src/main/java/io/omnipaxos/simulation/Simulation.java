@@ -318,7 +318,7 @@ public final class Simulation {
 
     /** Lets one thing happen. */
     void step() {
-        boolean unused = timeline.step(Long.MAX_VALUE);
+        boolean _ = timeline.step(Long.MAX_VALUE);
         invariants.check();
     }
 

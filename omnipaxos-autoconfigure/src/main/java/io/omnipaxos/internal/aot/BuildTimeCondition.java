@@ -53,7 +53,7 @@ public record BuildTimeCondition(String source, String type, boolean matched, St
     }
 
     private Class<?> configuration() {
-        return load(sourceParts().get(0));
+        return load(sourceParts().getFirst());
     }
 
     private String methodName() {

@@ -27,7 +27,7 @@ public final class PatternNames implements ConfigurationPropertiesBindHandlerAdv
             }
 
             private void markAsBound(String name, BindContext context) {
-                Object unused =
+                Object _ =
                         super.onSuccess(ConfigurationPropertyName.of(name), Bindable.of(Boolean.class), context, true);
             }
         };

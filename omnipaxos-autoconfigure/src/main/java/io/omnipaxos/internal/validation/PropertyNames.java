@@ -65,7 +65,7 @@ public final class PropertyNames {
                 return match;
             }
             name += "." + match.get();
-            Class<?> inner = groups.isEmpty() ? null : group(groups.get(0), match.get());
+            Class<?> inner = groups.isEmpty() ? null : group(groups.getFirst(), match.get());
             groups = inner == null ? List.of() : List.of(inner);
         }
         return ConfigurationPropertyName.adapt(name, '.').equals(unknown) ? Optional.empty() : Optional.of(name);

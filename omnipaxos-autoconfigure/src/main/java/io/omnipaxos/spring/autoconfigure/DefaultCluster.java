@@ -41,7 +41,7 @@ record DefaultCluster(ApplicationContext context) {
                 .resolvePlaceholders("${spring.application.name:}")
                 .strip();
         return name.isEmpty() && AutoConfigurationPackages.has(context)
-                ? AutoConfigurationPackages.get(context).get(0)
+                ? AutoConfigurationPackages.get(context).getFirst()
                 : name;
     }
 

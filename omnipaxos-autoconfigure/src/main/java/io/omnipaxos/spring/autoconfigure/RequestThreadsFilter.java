@@ -34,11 +34,10 @@ final class RequestThreadsFilter implements Filter {
     }
 
     @Override
-    @SuppressWarnings("try")
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
         boolean counts = !Thread.currentThread().isVirtual() && RequestThreads.current() == null;
-        try (RequestThreads.Request entered = counts ? threads.obtain().enter() : null) {
+        try (RequestThreads.Request _ = counts ? threads.obtain().enter() : null) {
             chain.doFilter(request, response);
         }
     }

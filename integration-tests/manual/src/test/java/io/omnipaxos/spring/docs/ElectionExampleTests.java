@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.fixtures.Repository;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
+import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import io.omnipaxos.spring.state.ReplicatedLog;
 import java.io.IOException;
 import java.net.URI;
@@ -43,6 +45,7 @@ import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -106,6 +109,29 @@ class ElectionExampleTests {
             assertThat(output.toString().substring(afterStop)).contains(messages[1]);
             assertThat(endpoint().path("leader").path("pid").asInt(0)).isIn(1, 2);
         });
+    }
+
+    @Test
+    void theOpeningExampleOfTheReadmeRunsItsJobAndTakesItsLock() throws Exception {
+        Class<?> example = examples.loadClass(ReadmeTests.compile(ReadmeTests.openingExample(), directory));
+        Path properties = write(
+                "application.properties",
+                ReadmeTests.blocks(README, "properties").getFirst());
+        start(1, List.of(example, Database.class), "--spring.config.additional-location=" + properties.toUri());
+        Object accounting = nodes.get(1).getBean(example);
+        ScheduledJobs jobs = nodes.get(1).getBean(ScheduledJobs.class);
+        await().until(nodes.get(1).getBean(Leadership.class)::isLeader);
+
+        jobs.requestRun("accounting.chargeFees").join();
+        ReflectionTestUtils.invokeMethod(accounting, "pay", 42L, 100L);
+
+        await().untilAsserted(() -> assertThat(
+                        jobs.find("accounting.chargeFees").orElseThrow().runs())
+                .singleElement()
+                .returns(RunRecord.Outcome.SUCCEEDED, RunRecord::outcome));
+        assertThat(nodes.get(1).getBean(JdbcTemplate.class).queryForList("select * from omnipaxos_fence"))
+                .as("the job and the lock have fenced their transactions")
+                .hasSizeGreaterThan(1);
     }
 
     @Test

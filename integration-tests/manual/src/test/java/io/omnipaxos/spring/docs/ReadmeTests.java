@@ -71,8 +71,9 @@ class ReadmeTests {
     static String compile(String code, Path directory) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
-        List<String> options =
-                List.of("-proc:none", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"));
+        Source source = new Source(code.equals(openingExample()) ? IMPORTS + code : code);
+        List<String> options = List.of(
+                "-proc:none", "-parameters", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"));
 
         boolean compiled = compiler.getTask(messages, null, null, options, null, List.of(new Source(code)))
                 .call();

@@ -454,7 +454,7 @@ public final class Admissions {
         @Override
         public void onInterrupt(Runnable cancellation) {
             hasCancellation = true;
-            CompletableFuture<Void> unused = cancelled.thenRunAsync(cancellation, cancellations);
+            var _ = cancelled.thenRunAsync(cancellation, cancellations);
         }
 
         @Override

@@ -195,7 +195,7 @@ public final class Applier {
 
     private @Nullable SnapshotInfo newestSnapshot(long compacted) {
         List<SnapshotInfo> stored = storage.snapshots();
-        SnapshotInfo newest = stored.isEmpty() ? null : stored.get(stored.size() - 1);
+        SnapshotInfo newest = stored.isEmpty() ? null : stored.getLast();
         if (compacted > (newest == null ? 0 : newest.index())) {
             throw new IllegalStateException(
                     "the log is compacted up to " + compacted + ", but there are only the snapshots " + stored);

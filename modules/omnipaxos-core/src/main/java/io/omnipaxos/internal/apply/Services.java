@@ -84,7 +84,7 @@ public record Services(
 
     /** The id of the default state machine. */
     public int defaultService() {
-        return application == null ? builtIn.get(0).id() : APPLICATION;
+        return application == null ? builtIn.getFirst().id() : APPLICATION;
     }
 
     /**

@@ -86,7 +86,7 @@ public final class ClusterWaits {
         }
         // A timed get would create a stack trace for each poll.
         CountDownLatch done = new CountDownLatch(1);
-        CompletableFuture<?> unused = future.whenComplete((value, failure) -> done.countDown());
+        var _ = future.whenComplete((value, failure) -> done.countDown());
         long start = System.nanoTime();
         for (long left = timeoutNanos;
                 left > 0 && !future.isDone();

@@ -58,7 +58,7 @@ public final class Interrupter {
         // The caller starts only one thread, because each start waits for the operating system's scheduler.
         inBackground(() -> {
             deliveries.stream().skip(1).forEach(Interrupter::inBackground);
-            deliveries.get(0).run();
+            deliveries.getFirst().run();
         });
         for (Delivery delivery : deliveries) {
             while (!delivery.hasArrived() && System.nanoTime() - start < MAX_WAIT_NANOS) {
@@ -111,7 +111,7 @@ public final class Interrupter {
     public boolean endAndClear() {
         boolean wasInterrupted = end();
         if (wasInterrupted) {
-            boolean unused = Thread.interrupted();
+            boolean _ = Thread.interrupted();
         }
         return wasInterrupted;
     }

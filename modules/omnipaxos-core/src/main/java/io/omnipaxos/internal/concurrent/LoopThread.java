@@ -6,7 +6,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -42,8 +41,7 @@ public class LoopThread implements SerialExecutor {
     /** Uses a fixed delay, not a fixed rate: after a pause of the process, the task runs once. */
     public void repeat(Duration interval, Runnable task) {
         long period = interval.toNanos();
-        ScheduledFuture<?> unused =
-                thread.scheduleWithFixedDelay(() -> guarded(task), period, period, TimeUnit.NANOSECONDS);
+        var _ = thread.scheduleWithFixedDelay(() -> guarded(task), period, period, TimeUnit.NANOSECONDS);
     }
 
     /** Stops the node because of a failure outside the loop. Any thread. */

@@ -128,7 +128,7 @@ final class Attachment implements SerialExecutor {
 
     /** Runs a task under the monitor once a future is complete, but never within the caller. */
     void after(CompletableFuture<?> future, Consumer<@Nullable Throwable> task) {
-        CompletableFuture<?> unused = future.whenComplete((result, thrown) -> {
+        var _ = future.whenComplete((result, thrown) -> {
             Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             if (Thread.holdsLock(monitor)) {
                 post(() -> task.accept(failure));
@@ -170,7 +170,7 @@ final class Attachment implements SerialExecutor {
         ScheduledExecutorService timers = thread;
         ExecutorService callbacks = pool;
         if (timers != null) {
-            CompletableFuture<?> unused = last.whenComplete((result, failure) -> timers.shutdown());
+            var _ = last.whenComplete((result, failure) -> timers.shutdown());
         }
         return () -> {
             await(timers, node.electionTimeout());
@@ -188,7 +188,7 @@ final class Attachment implements SerialExecutor {
     private static void await(@Nullable ExecutorService executor, Duration timeout) {
         if (executor != null) {
             try {
-                boolean unused = executor.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+                boolean _ = executor.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }

@@ -33,7 +33,7 @@ final class Fences {
 
     Admission.Scope bind(Fence name, Admissions admissions) {
         return bind(name, null, () -> {
-            long unused = admissions.boundTokenOrNone();
+            long _ = admissions.boundTokenOrNone();
             return name.token();
         });
     }

@@ -409,7 +409,7 @@ final class LockClaim implements GrantedLock, SessionBound {
     /** The log learns of a lock in a slot just before the first command that it fences (rule 5). */
     long assignmentForCommand() {
         synchronized (locks.monitor) {
-            CompletableFuture<?> unused = enterInLog(token.known());
+            var _ = enterInLog(token.known());
             return assignment;
         }
     }
@@ -535,7 +535,7 @@ final class LockClaim implements GrantedLock, SessionBound {
             if (state == State.HELD) {
                 setTimer(Locks.nanos(delay), () -> {
                     locks.tokens.beforeLoss(this);
-                    CompletableFuture<Boolean> unused = releaseOnce();
+                    var _ = releaseOnce();
                 });
             }
             return leaseState() != LeaseState.ENDED;

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /**
  * Puts the tokens that the application reads into the order of the log, which the tokens of slots have only for each key. See rule 10
@@ -105,7 +104,7 @@ final class LockTokens {
         later.forEach(this::prepare);
         if (!later.isEmpty() || !drawn.isEmpty()) {
             // Its slot is then freed only after the draws.
-            CompletableFuture<?> unused = lock.enterInLog(lock.token.known());
+            var _ = lock.enterInLog(lock.token.known());
         }
         repeatable.replaceAll((other, repeats) -> repeats && other.request.number() <= lock.request.number());
     }
@@ -170,7 +169,7 @@ final class LockTokens {
         Map<LockClaim, Long> tokens = new LinkedHashMap<>();
         requests.forEach((lock, request) -> tokens.put(lock, drawn.remove(request)));
         Runnable repeat = () -> {
-            Future<?> unused = attachment.later(REPEAT_AFTER, () -> {
+            var _ = attachment.later(REPEAT_AFTER, () -> {
                 tokens.keySet().stream()
                         .filter(lock -> !repeatable.getOrDefault(lock, false))
                         .forEach(lock -> lock.token.giveUp());

@@ -215,7 +215,7 @@ final class Locks implements FencedLocks, Orphans {
             limit.reserve(key);
             coordinator.activate();
             send(call);
-            CompletableFuture<?> unused = call.result.whenComplete((lock, failure) -> {
+            var _ = call.result.whenComplete((lock, failure) -> {
                 // The caller can cancel the future, or complete it on a timeout of its own.
                 if (lock == null || lock.isEmpty()) {
                     withdraw(call);

@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -278,7 +277,7 @@ final class SlotLocks {
     /** Sends a change again that has failed, or whose slot a transaction had locked. */
     void repeat(SlotChange change) {
         if (repeating.add(change)) {
-            Future<?> unused = Objects.requireNonNull(attachment).later(REPEAT_AFTER, () -> {
+            var _ = Objects.requireNonNull(attachment).later(REPEAT_AFTER, () -> {
                 repeating.remove(change);
                 port().change(change);
             });
@@ -296,7 +295,7 @@ final class SlotLocks {
 
     /** Asks for a confirmed view of a slot. */
     void confirm(int number) {
-        Future<?> unused = port().confirm(number);
+        var _ = port().confirm(number);
     }
 
     private boolean isOwn(Slot slot) {

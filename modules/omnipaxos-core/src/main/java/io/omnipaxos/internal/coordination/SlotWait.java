@@ -2,7 +2,6 @@ package io.omnipaxos.internal.coordination;
 
 import io.omnipaxos.internal.service.session.SessionCommand.LockAction;
 import io.omnipaxos.internal.slots.Slot;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The wait of a request in the log until its key's slot no longer has that key (rule 3). Used under the monitor. */
@@ -81,7 +80,7 @@ final class SlotWait {
         wasBlocked |= found != null;
         if (found != null && lock.isKept() && !keepWithdrawn) {
             keepWithdrawn = true;
-            CompletableFuture<?> unused = attachment.append(lock.command(LockAction.KEEP, 0));
+            var _ = attachment.append(lock.command(LockAction.KEEP, 0));
         }
         boolean heldHere = found != null && locks.slots.isHeldHere(found);
         long remaining = caller.remainingNanos();

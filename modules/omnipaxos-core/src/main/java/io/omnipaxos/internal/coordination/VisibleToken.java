@@ -165,11 +165,11 @@ final class VisibleToken {
     long await(Duration interruptedLimit) {
         long start = System.nanoTime();
         CountDownLatch done = new CountDownLatch(1);
-        CompletableFuture<Void> unused = read().thenRun(done::countDown);
+        var _ = read().thenRun(done::countDown);
         boolean interrupted = false;
         for (long left = DRAW_LIMIT.toNanos(); left > 0 && done.getCount() > 0; ) {
             try {
-                boolean unusedResult = done.await(left, TimeUnit.NANOSECONDS);
+                boolean _ = done.await(left, TimeUnit.NANOSECONDS);
             } catch (InterruptedException stop) {
                 interrupted = true;
             }

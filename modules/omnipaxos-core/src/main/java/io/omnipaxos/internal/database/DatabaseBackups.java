@@ -33,10 +33,9 @@ final class DatabaseBackups {
         CompletableFuture<Backup> result = new CompletableFuture<>();
         Pending request = new Pending(nowNanos, result);
         pending.add(request);
-        CompletableFuture<?> unused = taken.thenCompose(
-                        backup -> backup.header().possiblyStale()
-                                ? CompletableFuture.supplyAsync(() -> requireReadable(backup), reader)
-                                : CompletableFuture.completedFuture(backup))
+        var _ = taken.thenCompose(backup -> backup.header().possiblyStale()
+                        ? CompletableFuture.supplyAsync(() -> requireReadable(backup), reader)
+                        : CompletableFuture.completedFuture(backup))
                 .whenCompleteAsync(
                         (backup, failure) -> {
                             pending.remove(request);
@@ -53,7 +52,7 @@ final class DatabaseBackups {
     /** A stale backup may consist of an earlier snapshot, so no statement has shown yet that the database responds. */
     private static Backup requireReadable(Backup backup) {
         try (InputStream state = backup.state().open()) {
-            int unused = state.read();
+            int _ = state.read();
             return backup;
         } catch (IOException failure) {
             throw new SnapshotException("The snapshot is in the database, and " + failure.getMessage(), failure);

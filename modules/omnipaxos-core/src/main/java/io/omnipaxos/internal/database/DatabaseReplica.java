@@ -583,7 +583,7 @@ public final class DatabaseReplica {
         List<Change> changes = changes(at);
         // Before an assignment, which would fence the last commands of the leadership that it ends.
         changes.addAll(
-                !changes.isEmpty() && changes.get(0) instanceof Change.Recover ? 1 : 0,
+                !changes.isEmpty() && changes.getFirst() instanceof Change.Recover ? 1 : 0,
                 outbox.batch(listener::sending).stream().map(Change.Append::new).toList());
         if (changes.isEmpty()) {
             return null;

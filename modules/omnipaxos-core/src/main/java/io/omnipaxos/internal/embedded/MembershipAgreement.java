@@ -27,7 +27,7 @@ record MembershipAgreement(ClusterConfiguration current, long unchangedSince, Ma
     ClusterConfiguration agreed() {
         for (MembershipReport report : reports.values()) {
             ClusterConfiguration next = report.configured();
-            if (report.equals(reports.get(next.nodes().get(0))) && isPending(next) && obstacle(next) == null) {
+            if (report.equals(reports.get(next.nodes().getFirst())) && isPending(next) && obstacle(next) == null) {
                 return new ClusterConfiguration(current.id() + 1, next.nodes(), next.quorums(), next.addresses());
             }
         }

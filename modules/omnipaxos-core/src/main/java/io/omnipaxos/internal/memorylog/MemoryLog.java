@@ -168,7 +168,7 @@ public final class MemoryLog implements ServiceLog, AutoCloseable {
     @Override
     public CompletableFuture<Long> readBarrier() {
         return submit(() -> {
-            AppliedState unused = state();
+            AppliedState _ = state();
             return lastIndex;
         });
     }
@@ -213,7 +213,7 @@ public final class MemoryLog implements ServiceLog, AutoCloseable {
     public void close() {
         SessionService attached = sessions;
         if (attached != null) {
-            boolean unused = attached.detach(false);
+            boolean _ = attached.detach(false);
         }
         applyThread.shutdownNow();
         answerThreads.shutdown();

@@ -2,7 +2,6 @@ package io.omnipaxos.internal.runtime;
 
 import io.omnipaxos.internal.tenure.LocalLeadership;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +85,7 @@ public final class LastResort {
             stand(Reason.JOINT_SHUTDOWN);
         } else if (reason == Reason.JOINT_SHUTDOWN) {
             stand(Reason.NONE);
-            CompletableFuture<Boolean> unused = leadership.leave();
+            var _ = leadership.leave();
         }
     }
 
@@ -123,7 +122,7 @@ public final class LastResort {
 
     private void offer() {
         boolean starting = !isStopping();
-        CompletableFuture<Void> unused = leadership.offer().thenAccept(handedOver -> {
+        var _ = leadership.offer().thenAccept(handedOver -> {
             if (handedOver && starting) {
                 LOG.warn(
                         "This node led the log while its application was starting, and has handed over to a node that is ready. Leader-only runners that the other nodes have skipped meanwhile run on no node; use @RunOnce instead of @LeaderOnly for such work");

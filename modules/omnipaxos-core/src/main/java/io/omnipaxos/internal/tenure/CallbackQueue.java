@@ -138,7 +138,7 @@ public final class CallbackQueue {
     public static void continueAfter(CompletableFuture<?> work, CallbackStep step) {
         Call call = CURRENT.get();
         if (call == null) {
-            CompletableFuture<Void> unused = work.thenRun(step.action());
+            var _ = work.thenRun(step.action());
         } else if (work.isDone()) {
             call.queue().insertBefore(call.sequence + 1, List.of(step), call);
         } else {
@@ -152,7 +152,7 @@ public final class CallbackQueue {
             awaitedWork = work;
             of.deferredSteps = CompletableFuture.allOf(of.deferredSteps, finished);
         }
-        CompletableFuture<Void> unused = work.thenRun(() -> {
+        var _ = work.thenRun(() -> {
             add(List.of(step), of);
             add(List.of(CallbackStep.internal(() -> finished.complete(null))), of);
         });
@@ -251,7 +251,7 @@ public final class CallbackQueue {
 
     private void continueOnSpareThread() {
         Thread spare = Daemons.thread("omnipaxos-spare-callbacks", this::drain);
-        spare.setContextClassLoader(abandoned.get(0).execution().thread().getContextClassLoader());
+        spare.setContextClassLoader(abandoned.getFirst().execution().thread().getContextClassLoader());
         spare.start();
     }
 
@@ -315,7 +315,7 @@ public final class CallbackQueue {
                 call.postponed = true;
                 if (call.is(Kind.ELECTED) && call.term.hasEnded()) {
                     // Records the skip before the revoked step of this receiver is considered.
-                    boolean unused = call.term.begin(call.step, true);
+                    boolean _ = call.term.begin(call.step, true);
                 }
             } else if (abandonedOf(call).stream().anyMatch(busy -> busy.is(Kind.ELECTED))) {
                 // It stays in the queue for the second revocation.

@@ -49,10 +49,9 @@ final class Handover {
         started.admissions().stopFor(ballot);
         started.admissions().closeWorkOn(ShutdownThreads::waitsForShutdown);
         revoke(listeners, reason);
-        CompletableFuture<Void> unused =
-                started.admissions().drained(firstAwaited, ballot).thenRun(() -> drained.complete(null));
+        var _ = started.admissions().drained(firstAwaited, ballot).thenRun(() -> drained.complete(null));
         CompletableFuture<Void> grantorReady = started.grantor().readyToRelease();
-        unused = CompletableFuture.allOf(callbacksReturned, drained, grantorReady)
+        var _ = CompletableFuture.allOf(callbacksReturned, drained, grantorReady)
                 .thenRun(this::release)
                 // Stops the node, which would otherwise keep a lease under which it admits no work.
                 .exceptionally(failure -> {
@@ -68,7 +67,7 @@ final class Handover {
             started.log().callbackEndsApplication();
             revoked.complete(null);
         }
-        CompletableFuture<Void> unused = revoked.thenRun(() -> callbacksReturned.complete(null));
+        var _ = revoked.thenRun(() -> callbacksReturned.complete(null));
         limitCallbacks(started.context().settings().revokeTimeout());
     }
 

@@ -56,7 +56,7 @@ final class HandoverRequests {
     }
 
     private void askForFirst() {
-        Request first = requests.get(0);
+        Request first = requests.getFirst();
         grantor.endLeadership(first.successor(), first.evenIfNobodyFollows());
     }
 
@@ -86,7 +86,7 @@ final class HandoverRequests {
 
     void answer(CompletableFuture<Long> nextLeader) {
         for (Request request : requests) {
-            CompletableFuture<Void> unused = nextLeader.thenAccept(
+            var _ = nextLeader.thenAccept(
                     next -> request.given().complete(request.successor() == 0 || request.successor() == next));
         }
         requests.clear();

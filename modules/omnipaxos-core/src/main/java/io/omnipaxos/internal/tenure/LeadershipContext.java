@@ -55,6 +55,6 @@ public record LeadershipContext(
                 onTimeout.run();
             }
         });
-        CompletableFuture<Void> unused = future.whenComplete((done, failure) -> timer.cancel(false));
+        var _ = future.whenComplete((done, failure) -> timer.cancel(false));
     }
 }

@@ -103,7 +103,7 @@ final class Listeners {
         election = null;
         // A separate task, because a simulated listener takes its time after it has returned.
         queue.add(List.of(CallbackStep.internal(() -> {
-            CompletableFuture<Void> unused = queue.deferredSteps(term).thenRun(() -> returned.complete(null));
+            var _ = queue.deferredSteps(term).thenRun(() -> returned.complete(null));
         })));
         return returned;
     }

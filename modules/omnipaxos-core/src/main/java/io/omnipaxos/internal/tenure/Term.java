@@ -41,17 +41,17 @@ public final class Term {
 
     /** Runs an action, which must not block, when the leadership ends, is suspended or begins a handover. */
     public void onEnd(Runnable action) {
-        CompletableFuture<Void> unused = ended.thenRun(action);
+        var _ = ended.thenRun(action);
     }
 
     /** Runs an action, which must not block, if the revoked callbacks wait for an earlier callback, unless the tenure has already resumed. */
     public void onDelayedRevocation(Runnable action) {
-        CompletableFuture<Void> unused = delayed.thenRun(action);
+        var _ = delayed.thenRun(action);
     }
 
     /** Passes the next term to an action, which must not block, if the tenure has resumed and its callbacks wait for an overdue one. */
     public void onDelayedResumption(Consumer<Term> action) {
-        CompletableFuture<Void> unused = resumed.thenAccept(action);
+        var _ = resumed.thenAccept(action);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.omnipaxos.internal.concurrent.SerialExecutor;
 import io.omnipaxos.internal.tenure.work.StoppableCall;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /** Ends a term at the request of its callbacks. Each request is repeated until the term has ended. Thread-safe. */
@@ -32,9 +31,9 @@ record TermEnds(LocalLeadership leadership, SerialExecutor loop) {
     }
 
     private void unlessEnded(Term term, Duration delay, Supplier<CompletableFuture<?>> request) {
-        Future<?> unused = loop.later(delay, () -> {
+        var _ = loop.later(delay, () -> {
             if (!term.hasEnded()) {
-                CompletableFuture<?> ignored = request.get();
+                var _ = request.get();
             }
         });
     }

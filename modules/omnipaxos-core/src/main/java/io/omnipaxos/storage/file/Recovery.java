@@ -37,7 +37,7 @@ final class Recovery {
             DurableState state, SparseIndex index, List<SegmentHeader> headers, long position, long nextSequence) {
 
         SegmentHeader current() {
-            return headers.get(headers.size() - 1);
+            return headers.getLast();
         }
 
         FileOwner owner() {
@@ -54,7 +54,7 @@ final class Recovery {
         List<SegmentHeader> headers = new ArrayList<>();
         Replay replay = null;
         for (long number : connected) {
-            boolean newest = number == connected.get(connected.size() - 1);
+            boolean newest = number == connected.getLast();
             try (OpenFile file = segments.open(number)) {
                 Path path = segments.pathOf(number);
                 SegmentHeader header = readHeader(file, number, headers, replay);
@@ -73,7 +73,7 @@ final class Recovery {
             throw new IllegalStateException("no segment was read of " + numbers);
         }
         long position = replay.sealed() ? goOn(headers, replay) : replay.position();
-        checkBeginning(headers.get(0), replay.state());
+        checkBeginning(headers.getFirst(), replay.state());
         return new Recovered(replay.state(), replay.index(), headers, position, replay.nextSequence());
     }
 
@@ -115,7 +115,7 @@ final class Recovery {
         }
         if (replay != null) {
             FileOwner.checkIdentity(
-                    header.owner().identity(), before.get(0).owner().identity(), path);
+                    header.owner().identity(), before.getFirst().owner().identity(), path);
             if (header.firstSequence() != replay.nextSequence()
                     || !header.checkpoint().equals(replay.state())) {
                 throw Damage.at(path, 0, "it does not follow on the segment before it");
@@ -177,7 +177,7 @@ final class Recovery {
 
     /** Publishes the next segment, which is always prepared before its predecessor is sealed. Returns the offset of its first record. */
     private long goOn(List<SegmentHeader> headers, Replay replay) throws IOException {
-        long number = headers.get(headers.size() - 1).number() + 1;
+        long number = headers.getLast().number() + 1;
         if (!segments.isPrepared(number)) {
             throw missing(number);
         }

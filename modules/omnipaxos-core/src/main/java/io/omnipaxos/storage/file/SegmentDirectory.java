@@ -77,7 +77,7 @@ final class SegmentDirectory {
      */
     void deleteCompacted(List<SegmentHeader> headers, long compactedIndex) throws IOException {
         while (headers.size() > 1 && headers.get(1).checkpoint().acceptedIndex() <= compactedIndex) {
-            delete(headers.get(0).number());
+            delete(headers.getFirst().number());
             headers.remove(0);
         }
     }
@@ -93,7 +93,7 @@ final class SegmentDirectory {
      */
     void deleteNotNeeded(List<SegmentHeader> headers, long compactedIndex) throws IOException {
         for (long number : numbers()) {
-            if (number < headers.get(0).number()) {
+            if (number < headers.getFirst().number()) {
                 delete(number);
             }
         }

@@ -75,7 +75,7 @@ final class SegmentWriter implements Closeable {
     }
 
     private SegmentHeader current() {
-        return headers.get(headers.size() - 1);
+        return headers.getLast();
     }
 
     OpenFile file() {

@@ -84,7 +84,7 @@ final class SparseIndex {
     }
 
     private void consider(long index, long segment, long position, int offset) {
-        Point last = points.isEmpty() ? null : points.get(points.size() - 1);
+        Point last = points.isEmpty() ? null : points.getLast();
         if (last == null
                 || afterCut
                 || last.segment() != segment

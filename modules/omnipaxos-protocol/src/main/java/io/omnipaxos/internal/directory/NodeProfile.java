@@ -31,7 +31,7 @@ public record NodeProfile(
     public NodeProfile {
         name = displayable(name);
         applicationVersion = displayable(applicationVersion);
-        uptimeMillis = Math.max(0, Math.min(uptimeMillis, MAX_UPTIME_MILLIS));
+        uptimeMillis = Math.clamp(uptimeMillis, 0, MAX_UPTIME_MILLIS);
     }
 
     public NodeProfile(String name, String applicationVersion, long incarnation, long uptimeMillis) {

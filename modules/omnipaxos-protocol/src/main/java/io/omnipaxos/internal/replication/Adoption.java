@@ -57,7 +57,7 @@ record Adoption(long firstIndex, List<LogEntry> entries, long decidedIndex) {
     private static boolean has(ReplicaLog log, long firstIndex, List<LogEntry> entries, Promise promise) {
         List<LogEntry> decided = promise.decidedEntries();
         long replaced = firstIndex - promise.firstIndex();
-        int own = (int) Math.max(0, Math.min(decided.size(), replaced));
+        int own = Math.clamp(replaced, 0, decided.size());
         int offset = (int) Math.max(0, -replaced);
         int end = offset + decided.size() - own;
         return log.contains(promise.firstIndex(), decided.subList(0, own))

@@ -213,7 +213,7 @@ public final class ReplicaLog {
         }
         long different = Math.max(firstIndex, decidedIndex + 1);
         while (different <= Math.min(last, acceptedIndex())
-                && read(different, different, 1).get(0).equals(entries.get((int) (different - firstIndex)))) {
+                && read(different, different, 1).getFirst().equals(entries.get((int) (different - firstIndex)))) {
             different++;
         }
         decidedIndex = last;
@@ -348,13 +348,13 @@ public final class ReplicaLog {
 
     /** What is decided stays as it is. */
     private LogWrite afterDecided(long firstIndex, List<LogEntry> entries) {
-        long known = Math.max(0, Math.min(entries.size(), decidedIndex + 1 - firstIndex));
+        long known = Math.clamp(decidedIndex + 1 - firstIndex, 0, entries.size());
         return new LogWrite(Math.max(firstIndex, decidedIndex + 1), entries.subList((int) known, entries.size()));
     }
 
     /** What is decided is the same in every later round; in an older one, that cannot win any more, it may not be. */
     boolean contradictsDecided(long firstIndex, List<LogEntry> entries) {
-        long decided = Math.min(entries.size(), Math.max(0, decidedIndex + 1 - firstIndex));
+        long decided = Math.clamp(decidedIndex + 1 - firstIndex, 0, entries.size());
         return !contains(firstIndex, entries.subList(0, (int) decided));
     }
 
@@ -379,7 +379,7 @@ public final class ReplicaLog {
     private void findStopSign() {
         stopSign = null;
         long last = acceptedIndex();
-        if (last > compactedIndex && read(last, last, Long.MAX_VALUE).get(0) instanceof StopSign found) {
+        if (last > compactedIndex && read(last, last, Long.MAX_VALUE).getFirst() instanceof StopSign found) {
             stopSign = found;
         }
     }

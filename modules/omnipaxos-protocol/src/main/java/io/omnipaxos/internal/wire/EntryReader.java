@@ -69,7 +69,7 @@ public final class EntryReader {
     /** The kind is known, and read only because fields are found fastest in their order. */
     static Command command(CborReader in) {
         return in.map(fields -> {
-            String unused = MessageReader.type(fields);
+            String _ = MessageReader.type(fields);
             return command(fields);
         });
     }

@@ -12,7 +12,6 @@ import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.node.AppendException;
-import io.omnipaxos.node.FeatureStatus;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.ReconfigurationException;
 import io.omnipaxos.node.SnapshotException;
@@ -301,7 +300,7 @@ final class NodeActions {
         } catch (ActionRefusedException refused) {
             if ((from == null || from == requireStarted().pid())
                     && LeadershipView.of(leadership).isDraining()) {
-                CompletableFuture<Boolean> unused = leadership.resign();
+                var _ = leadership.resign();
             }
             throw refused;
         }

@@ -65,6 +65,6 @@ final class StandbyAction {
                                     .map(member -> nodes.label(member.pid()))
                                     .toList());
         }
-        return found.get(0).pid();
+        return found.getFirst().pid();
     }
 }

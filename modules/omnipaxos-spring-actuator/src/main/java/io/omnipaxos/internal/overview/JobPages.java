@@ -204,7 +204,7 @@ final class JobPages {
                 KeyNames.jobOf(status.name()),
                 KeyNames.keyOf(status.name()),
                 job.row().state(),
-                job.problems().isEmpty() ? null : job.problems().get(0),
+                job.problems().isEmpty() ? null : job.problems().getFirst(),
                 status.schedules(),
                 leadership == null || KeyNames.isInternal(leadership) ? null : leadership,
                 keys == null ? holder.apply(status) : null,

@@ -45,7 +45,7 @@ record Query(Map<String, String> parameters) {
     String choice(String name, List<String> choices) {
         String value = text(name);
         return value == null
-                ? choices.get(0)
+                ? choices.getFirst()
                 : choices.stream()
                         .filter(value::equalsIgnoreCase)
                         .findFirst()

@@ -175,7 +175,7 @@ public final class LeaderLifecyclePostProcessor
                 if (!definition.isSingleton()) {
                     throw unsupported(beanName);
                 }
-                Object unused = factory.getBean(beanName);
+                Object _ = factory.getBean(beanName);
             }
         }
         singletonsExist = true;

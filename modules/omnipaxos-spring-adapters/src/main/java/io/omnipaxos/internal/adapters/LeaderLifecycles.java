@@ -98,7 +98,7 @@ public final class LeaderLifecycles extends AbstractLifecycle
     private void subscribe(Key key, LifecycleGroup group) {
         contextStarts.install();
         // Resolved here, so that no consumer thread looks up a bean.
-        Leadership unused = group.leadership();
+        Leadership _ = group.leadership();
         synchronized (subscriptions) {
             if (subscriptions.containsKey(key)) {
                 return;

@@ -132,6 +132,6 @@ public final class LeaderOnlyEndpoints {
                             + " share one listener container, but belong to different leaderships: " + names,
                     "Give their @LeaderOnly annotations the same name.")));
         }
-        return names.isEmpty() ? null : names.get(0);
+        return names.isEmpty() ? null : names.getFirst();
     }
 }

@@ -18,11 +18,10 @@ public final class LockRequests {
     private LockRequests() {}
 
     /** As {@link FencedLocks#tryLock(String, Duration, Instant)}, but preserves an interrupt instead of throwing. */
-    @SuppressWarnings("try")
     public static Optional<FencedLock> join(FencedLocks locks, String key, Duration timeout, Instant keepUntil) {
         ReadChecks reads = new ReadChecks();
         Optional<FencedLock> lock;
-        try (Admission.Scope deferred = reads.defer()) {
+        try (Admission.Scope _ = reads.defer()) {
             lock = await(locks, key, timeout, keepUntil);
         }
         lock.ifPresent(granted -> check(granted, reads));
@@ -34,7 +33,7 @@ public final class LockRequests {
             reads.refuseSnapshots();
             reads.updateEntities();
         } catch (RuntimeException | Error refused) {
-            CompletableFuture<Boolean> unused = lock.keepUntil(Instant.EPOCH);
+            var _ = lock.keepUntil(Instant.EPOCH);
             lock.close();
             throw refused;
         }

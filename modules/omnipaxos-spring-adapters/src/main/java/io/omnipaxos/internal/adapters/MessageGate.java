@@ -53,7 +53,6 @@ final class MessageGate {
         this.returned = returned;
     }
 
-    @SuppressWarnings("try")
     <E extends Throwable> @Nullable Object deliver(Delivery<E> delivery) throws E {
         LeadershipView leadership = LeadershipView.of(group.leadership());
         Admission admission = admit(leadership);
@@ -62,8 +61,8 @@ final class MessageGate {
         AtomicBoolean wasRefused = new AtomicBoolean();
         StopListener refusals = () -> wasRefused.compareAndSet(false, leadership.leaseState(token) != LeaseState.HELD);
         try (admission;
-                Admission.Scope scope = admission.bind();
-                Admission.Scope ofRefusals = new WorkContext.Key<StopListener>().bind(refusals)) {
+                Admission.Scope _ = admission.bind();
+                Admission.Scope _ = new WorkContext.Key<StopListener>().bind(refusals)) {
             try {
                 Object result = delivery.run();
                 // An error handler may have swallowed the rejection of the call or of a fenced write.
@@ -78,7 +77,7 @@ final class MessageGate {
             }
         }
         LOGGER.warn("The lease was lost while a listener was running. Its message will be delivered again");
-        boolean unused = awaitLeadership(leadership);
+        boolean _ = awaitLeadership(leadership);
         throw returned.get();
     }
 

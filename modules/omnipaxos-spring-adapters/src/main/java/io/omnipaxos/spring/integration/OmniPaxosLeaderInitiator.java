@@ -276,7 +276,7 @@ public final class OmniPaxosLeaderInitiator
     /** An interrupt is meant for the candidate alone, not for the listeners that follow. */
     private synchronized void endGranting() {
         granting = null;
-        boolean unused = Thread.interrupted();
+        boolean _ = Thread.interrupted();
     }
 
     private void revoke() {
@@ -302,7 +302,7 @@ public final class OmniPaxosLeaderInitiator
 
     private void notifyRevocation() {
         // A failing candidate must not keep the endpoints of its role from stopping.
-        boolean unused = notifyCandidate(() -> candidate.onRevoked(context));
+        boolean _ = notifyCandidate(() -> candidate.onRevoked(context));
         events.publish(new OnRevokedEvent(this, context, candidate.getRole()));
     }
 
@@ -315,8 +315,7 @@ public final class OmniPaxosLeaderInitiator
     /** Unlike a resignation, this also ends the tenure of the only candidate, which is then elected again. */
     private void leave() {
         Leadership leadership = leadership();
-        CompletableFuture<Boolean> unused =
-                leadership instanceof LocalLeadership local ? local.leave() : leadership.resign();
+        var _ = leadership instanceof LocalLeadership local ? local.leave() : leadership.resign();
     }
 
     private Leadership leadership() {

@@ -10,7 +10,6 @@ import io.omnipaxos.lock.LockException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -77,7 +76,7 @@ public final class OmniPaxosLockProvider implements ExtensibleLockProvider, Smar
         HeldLock held = new HeldLock(lock, configuration);
         lock.releaseAfter(configuration.getLockAtMostFor());
         if (held.since.isAfter(requested.plus(SLOW_REQUEST))) {
-            CompletableFuture<Boolean> unused = lock.keepUntil(held.since.plus(configuration.getLockAtMostFor()));
+            var _ = lock.keepUntil(held.since.plus(configuration.getLockAtMostFor()));
         }
         return held;
     }

@@ -22,7 +22,7 @@ public final class CallbackError extends AssertionError {
     CallbackError(List<Failure> failures) {
         super(
                 String.join("; ", failures.stream().map(Failure::words).toList()),
-                failures.get(0).thrown());
+                failures.getFirst().thrown());
         failures.stream().skip(1).forEach(other -> addSuppressed(other.thrown()));
     }
 }

@@ -77,14 +77,14 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
             @Override
             public void handover(long successor, String reason, CompletionStage<Boolean> over) {
                 others.handover(successor, reason, over);
-                CompletionStage<Void> unused = over.thenAccept(inTime -> {
+                var _ = over.thenAccept(inTime -> {
                     if (!inTime) {
                         late.run();
                     }
                 });
             }
         };
-        Leaderships.Registration unused = leadership.addListener(listener);
+        Leaderships.Registration _ = leadership.addListener(listener);
         leadership.start(new LeadershipContext(
                 settings, this, callbacks, answers, observer, (kind, event) -> {}, NodeDirectory.NONE, () -> false));
     }
@@ -120,7 +120,7 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
 
     /** Makes another node the leader, or none if the pid is 0. */
     void follow(long pid, String reason) {
-        boolean unused = step(() -> {
+        boolean _ = step(() -> {
             changeLeader(pid, reason);
             return true;
         });
@@ -210,7 +210,7 @@ final class TestGrantor implements Grantor, SerialExecutor, AutoCloseable {
     @Override
     public CompletableFuture<Long> nextLeader(long successor) {
         return CompletableFuture.completedFuture(successor)
-                .thenComposeAsync(unused -> callbacks.idle(), loop)
+                .thenComposeAsync(_ -> callbacks.idle(), loop)
                 .orTimeout(settings.revokeTimeout().toNanos(), TimeUnit.NANOSECONDS)
                 .handle((idle, late) -> successor);
     }

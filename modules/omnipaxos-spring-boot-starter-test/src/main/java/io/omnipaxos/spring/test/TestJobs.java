@@ -34,7 +34,7 @@ public final class TestJobs {
         this.beans = context.getBeanFactory();
         this.runner = SpringFactoriesLoader.forDefaultResourceLocation(context.getClassLoader())
                 .load(JobRunner.class, ArgumentResolver.of(ConfigurableListableBeanFactory.class, beans))
-                .get(0);
+                .getFirst();
     }
 
     /** Returns the names of the jobs in this context, including the keyed ones, in alphabetical order. */

@@ -34,7 +34,7 @@ final class TestLocks {
             return result;
         }
         long start = System.nanoTime();
-        CompletableFuture<?> unused = released.copy()
+        var _ = released.copy()
                 .completeOnTimeout(false, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
                 .thenAcceptAsync(isFree -> {
                     if (isFree) {
@@ -49,8 +49,8 @@ final class TestLocks {
     private void request(
             String key, Duration timeout, Instant keepUntil, CompletableFuture<Optional<FencedLock>> result) {
         CompletableFuture<Optional<FencedLock>> request = locks.acquire(key, timeout, keepUntil);
-        CompletableFuture<?> unused = result.whenComplete((lock, failure) -> request.cancel(false));
-        unused = request.whenComplete((lock, failure) -> {
+        var _ = result.whenComplete((lock, failure) -> request.cancel(false));
+        var _ = request.whenComplete((lock, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
                 return;

@@ -12,7 +12,7 @@ final class JdbcCommitChecks implements CommitChecks {
     @Override
     public boolean verifiesAtCommit(FencedLock lock) {
         List<FencedTransaction> open = ThreadTransactions.open();
-        return !open.isEmpty() && open.get(open.size() - 1).verifiesAtCommit(lock);
+        return !open.isEmpty() && open.getLast().verifiesAtCommit(lock);
     }
 
     @Override

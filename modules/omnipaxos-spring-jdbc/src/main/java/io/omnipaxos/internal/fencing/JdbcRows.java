@@ -77,7 +77,7 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
             throw new SQLException(
                     "it has several rows for '" + resource + "', so its primary key is missing", "42000");
         }
-        return marks.isEmpty() ? null : marks.get(0);
+        return marks.isEmpty() ? null : marks.getFirst();
     }
 
     /**
@@ -125,12 +125,11 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
     }
 
     @Override
-    @SuppressWarnings("try")
     public boolean replace(Resource resource, Mark expected, Mark mark) throws SQLException {
         String sql = "UPDATE " + table + " SET token = ?, incarnation = ?" + WHERE_RESOURCE
                 + " AND token = ? AND incarnation = ?";
-        try (NetworkTimeout bound = bound();
-                LockWaits waits =
+        try (NetworkTimeout _ = bound();
+                LockWaits _ =
                         Aborts.timesOutByNumber(connection) ? LockWaits.limit(connection, timeoutSeconds) : null) {
             String id = resource.id();
             return 0 < update(sql, mark.token(), mark.incarnation(), id, expected.token(), expected.incarnation());
@@ -220,7 +219,7 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
         };
         String schema = new JdbcRows(other, dialect, table, timeoutSeconds)
                 .query(sql, row -> Objects.requireNonNullElse(row.getString(1), ""))
-                .get(0);
+                .getFirst();
         String quote = dialect == SqlDialect.MYSQL ? "`" : "\"";
         return schema.isEmpty()
                 ? this
@@ -283,17 +282,15 @@ record JdbcRows(Connection connection, SqlDialect dialect, String table, int tim
         return NetworkTimeout.limit(connection, timeoutSeconds + CANCELLATION_SECONDS);
     }
 
-    @SuppressWarnings("try")
     int isolation() throws SQLException {
-        try (NetworkTimeout bound = bound()) {
+        try (NetworkTimeout _ = bound()) {
             return connection.getTransactionIsolation();
         }
     }
 
     /** H2 would keep a query timeout for the whole session, and limits its waits for locks by default. */
-    @SuppressWarnings("try")
     private <T> T execute(String sql, Object[] parameters, Execution<T> execution) throws SQLException {
-        try (NetworkTimeout bound = bound();
+        try (NetworkTimeout _ = bound();
                 PreparedStatement statement = connection.prepareStatement(sql)) {
             if (dialect != SqlDialect.H2 && !Aborts.timesOutByNumber(connection)) {
                 statement.setQueryTimeout(timeoutSeconds);

@@ -53,10 +53,9 @@ final class RollbackWatch {
     }
 
     /** Uses JDBC's methods for the savepoint, because SQL filters such as Druid's wall reject the statements. */
-    @SuppressWarnings("try")
     static RollbackWatch begin(JdbcRows rows, ConnectionHooks hooks) throws SQLException {
         RollbackWatch watch;
-        try (NetworkTimeout bound = rows.bound()) {
+        try (NetworkTimeout _ = rows.bound()) {
             watch = new RollbackWatch(hooks, rows.connection().setSavepoint(SAVEPOINT));
         }
         rows.query(COUNTERS, row -> watch.counters.merge(row.getString(1), -row.getLong(2), Long::sum));
@@ -117,9 +116,8 @@ final class RollbackWatch {
     }
 
     /** Returns false if the savepoint is gone. */
-    @SuppressWarnings("try")
     private boolean releaseSavepoint(JdbcRows rows) throws SQLException {
-        try (NetworkTimeout bound = rows.bound()) {
+        try (NetworkTimeout _ = rows.bound()) {
             if (releasesOnServer(rows.connection().getMetaData())) {
                 rows.connection().releaseSavepoint(savepoint);
             } else {
@@ -149,7 +147,7 @@ final class RollbackWatch {
     private boolean timeoutMayHaveRolledBack(JdbcRows rows) throws SQLException {
         return (sawLockTimeout || sawFailedBatch)
                 && rows.query("SELECT @@innodb_rollback_on_timeout", row -> row.getBoolean(1))
-                        .get(0);
+                        .getFirst();
     }
 
     /**

@@ -82,7 +82,7 @@ final class SessionWatch {
                 StatementCancellation prepared = cancellation;
                 return prepared != null
                         ? prepared.request()
-                        : bound.database().cancelRequest(connection, ofSession, grants.get(0).settings);
+                        : bound.database().cancelRequest(connection, ofSession, grants.getFirst().settings);
             });
         }
         for (Grant grant : grants) {
@@ -140,7 +140,7 @@ final class SessionWatch {
         }
         tag();
         if (Thread.currentThread().isVirtual()) {
-            prepareCancellation(fences.get(0).grant().settings);
+            prepareCancellation(fences.getFirst().grant().settings);
         }
         if (!execution.isReadOnly()
                 && fences.stream()
@@ -150,7 +150,7 @@ final class SessionWatch {
                     "name a session",
                     () -> bound.database()
                             .sessionNames
-                            .add(bound.rows(fences.get(0).grant()), marks(), ofFirstStatement));
+                            .add(bound.rows(fences.getFirst().grant()), marks(), ofFirstStatement));
         }
     }
 
@@ -174,7 +174,8 @@ final class SessionWatch {
     void tag() {
         if (!fences.isEmpty()) {
             BestEffort.run(
-                    "tag a session", () -> tags().add(bound.rows(fences.get(0).grant()), marks()));
+                    "tag a session",
+                    () -> tags().add(bound.rows(fences.getFirst().grant()), marks()));
         }
     }
 

@@ -23,7 +23,7 @@ public final class ThreadTransactions {
         } catch (TransactionException failure) {
             List<FencedTransaction> open = open();
             if (!open.isEmpty()) {
-                open.get(open.size() - 1).throwAfterRollback(failure);
+                open.getLast().throwAfterRollback(failure);
             }
             throw new IllegalStateException(failure.getMessage(), failure);
         }

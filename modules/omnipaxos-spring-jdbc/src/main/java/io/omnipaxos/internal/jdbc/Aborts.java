@@ -99,7 +99,7 @@ public final class Aborts {
                         ClassUtils.getMethod(PG_CONNECTION, "getQueryExecutor"), connection.unwrap(PG_CONNECTION));
                 Method send = ClassUtils.getMethod(PG_EXECUTOR, "sendQueryCancel");
                 return () -> {
-                    Object unused = ReflectionUtils.invokeMethod(send, executor);
+                    Object _ = ReflectionUtils.invokeMethod(send, executor);
                 };
             }
         } catch (SQLException | RuntimeException failure) {

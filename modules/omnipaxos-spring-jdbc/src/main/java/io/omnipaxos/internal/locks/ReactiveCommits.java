@@ -35,7 +35,7 @@ final class ReactiveCommits {
     static CompletableFuture<Void> current() {
         CompletableFuture<?>[] commits = COMMITS.values().toArray(new CompletableFuture<?>[0]);
         for (CompletableFuture<?> commit : commits) {
-            CompletableFuture<?> unused = commit.completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            var _ = commit.completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
         return CompletableFuture.allOf(commits);
     }

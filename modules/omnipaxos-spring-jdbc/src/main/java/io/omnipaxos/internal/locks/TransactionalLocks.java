@@ -129,8 +129,8 @@ public final class TransactionalLocks implements FencedLocks {
             Optional<HeldLock> blocking = limitsWait(caller, timeout);
             CompletableFuture<Optional<FencedLock>> sent =
                     locks.acquire(key, blocking.isPresent() ? longestWaitWhileRetaining : timeout, keepUntil);
-            CompletableFuture<?> unused = result.whenComplete((lock, failure) -> sent.cancel(false));
-            unused = sent.whenComplete((lock, failure) -> {
+            var _ = result.whenComplete((lock, failure) -> sent.cancel(false));
+            var _ = sent.whenComplete((lock, failure) -> {
                 if (failure != null) {
                     result.completeExceptionally(failure);
                 } else if (lock.isPresent()) {
@@ -174,8 +174,8 @@ public final class TransactionalLocks implements FencedLocks {
             }
             CompletableFuture<?> timer =
                     new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS);
-            CompletableFuture<?> unused = result.whenComplete((lock, failure) -> timer.cancel(false));
-            unused = timer.thenRunAsync(step);
+            var _ = result.whenComplete((lock, failure) -> timer.cancel(false));
+            var _ = timer.thenRunAsync(step);
         }
 
         private void reopen(HeldLock own, Duration timeout) {
@@ -185,7 +185,7 @@ public final class TransactionalLocks implements FencedLocks {
             } else if (!keepUntil.isAfter(Instant.now())) {
                 deliver(lock);
             } else {
-                CompletableFuture<?> unused = lock.keepUntil(keepUntil).thenAccept(kept -> {
+                var _ = lock.keepUntil(keepUntil).thenAccept(kept -> {
                     if (kept) {
                         deliver(lock);
                     } else {

@@ -27,7 +27,7 @@ record Content(byte[] state, String sequence, long entries, SortedMap<String, by
             snapshots.put(Bytes.text(pairs.get(i)), (byte[]) pairs.get(i + 1));
         }
         List<String> staged = ((List<?>) found.get(4)).stream().map(Bytes::text).toList();
-        return new Content((byte[]) found.get(0), Bytes.text(found.get(1)), (Long) found.get(2), snapshots, staged);
+        return new Content((byte[]) found.getFirst(), Bytes.text(found.get(1)), (Long) found.get(2), snapshots, staged);
     }
 
     static StorageException damaged(RedisStorageSettings settings, String what) {

@@ -5,7 +5,6 @@ import io.omnipaxos.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -47,7 +46,7 @@ final class Heartbeat implements AutoCloseable {
         this.heardAt = takenAt;
         this.thread = new ScheduledThreadPoolExecutor(1, Daemons.named(settings.pid(), "redis-heartbeat"));
         long period = settings.ownerTimeout().dividedBy(5).toNanos();
-        ScheduledFuture<?> unused = thread.scheduleWithFixedDelay(this::beat, period, period, TimeUnit.NANOSECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::beat, period, period, TimeUnit.NANOSECONDS);
     }
 
     private void beat() {

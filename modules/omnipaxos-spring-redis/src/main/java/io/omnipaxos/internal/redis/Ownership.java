@@ -106,7 +106,7 @@ final class Ownership {
         List<String> rest = texts(found.subList(6, found.size()));
         return new Seen(
                 found.get(5).equals(1L),
-                rest.get(0),
+                rest.getFirst(),
                 rest.get(1),
                 rest.get(2),
                 rest.get(3),

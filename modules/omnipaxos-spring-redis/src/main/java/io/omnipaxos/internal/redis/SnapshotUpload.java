@@ -97,7 +97,7 @@ final class SnapshotUpload extends SnapshotWriter {
     }
 
     private void refuseClosed() {
-        long unused = compactedIndex.getAsLong();
+        long _ = compactedIndex.getAsLong();
         if (closed) {
             throw new StorageException("the snapshot of index " + index + " is closed, or failed before");
         }

@@ -104,7 +104,7 @@ final class StoredSnapshots {
     private boolean isComplete(SnapshotInfo info) {
         long pieces = (info.length() + PIECE - 1) / PIECE;
         List<Object> count = calls.run(StorageScripts.PIECE, List.of(settings.metaKey(), key(info.index())), List.of());
-        return count.get(0).equals(pieces);
+        return count.getFirst().equals(pieces);
     }
 
     private String key(long index) {
@@ -155,7 +155,7 @@ final class StoredSnapshots {
     private ByteBuffer piece(long index, long number) {
         List<Object> answer =
                 calls.run(StorageScripts.PIECE, List.of(settings.metaKey(), key(index)), List.of(Bytes.of(number)));
-        ByteBuffer piece = checked.open(pieceName(index, number), (byte[]) answer.get(0));
+        ByteBuffer piece = checked.open(pieceName(index, number), (byte[]) answer.getFirst());
         if (piece == null) {
             if (find(index) == null) {
                 throw noneOf(index);
@@ -203,7 +203,7 @@ final class StoredSnapshots {
                     List.of(settings.metaKey(), key, settings.stagedKey(), settings.snapshotsKey(), key(info.index())),
                     List.of(owner, Bytes.of(info.index()), encode(info), Bytes.of(pieces)));
             // Perhaps another one, of which the answer was lost.
-            SnapshotInfo stored = decode(String.valueOf(info.index()), (byte[]) answer.get(0));
+            SnapshotInfo stored = decode(String.valueOf(info.index()), (byte[]) answer.getFirst());
             if (stored == null) {
                 throw Content.damaged(settings, "the metadata of the snapshot of index " + info.index());
             }

@@ -78,7 +78,7 @@ public final class RunningCoroutines extends AbstractCoroutineContextElement imp
             first.compareAndSet(null, job);
         }
         running.put(work, completed);
-        CompletableFuture<?> unused = completed.thenRun(() -> running.remove(work));
+        var _ = completed.thenRun(() -> running.remove(work));
         if (enclosing != null) {
             enclosing.add(work, completed);
         }

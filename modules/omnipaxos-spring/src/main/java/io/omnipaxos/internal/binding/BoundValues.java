@@ -99,7 +99,7 @@ public final class BoundValues implements ConfigurationPropertiesBindHandlerAdvi
             // Without it the name would be one that no property has.
             private @Nullable Object known(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object value) {
-                Object unused = super.onSuccess(name, target, context, value == null ? "" : value);
+                Object _ = super.onSuccess(name, target, context, value == null ? "" : value);
                 return value;
             }
         };

@@ -51,7 +51,7 @@ public final class StorageDirectory {
             return "is not a file URL; write a path, for example /var/lib/omnipaxos";
         }
         try {
-            Path unused = meant(path);
+            Path _ = meant(path);
             return null;
         } catch (InvalidPathException | IOException invalid) {
             return "is not a valid path: " + invalid.getMessage() + "; write for example ./omnipaxos";

@@ -60,13 +60,13 @@ record CallbackMethods(Class<?> type, Map<Method, List<CallbackKind>> kinds) {
         kinds.forEach((method, kindsOfMethod) -> {
             if (KotlinDetector.isSuspendingFunction(method) || kindsOfMethod.contains(CallbackKind.TASK)) {
                 Execution.of(type, method)
-                        .missingLibrary(kindsOfMethod.get(0).annotationName() + " method " + type.getName() + "."
+                        .missingLibrary(kindsOfMethod.getFirst().annotationName() + " method " + type.getName() + "."
                                 + method.getName() + "()")
                         .ifPresent(faults::add);
             } else if (Execution.of(type, method).isStream()) {
                 faults.add(
                         new StartupFault(
-                                kindsOfMethod.get(0).annotationName() + " method " + type.getName() + "."
+                                kindsOfMethod.getFirst().annotationName() + " method " + type.getName() + "."
                                         + method.getName() + "() returns a "
                                         + method.getReturnType().getSimpleName() + ", to which nothing subscribes",
                                 "Return void and call block() on it, write a suspending function, or use @WhileLeader instead."));
@@ -101,7 +101,7 @@ record CallbackMethods(Class<?> type, Map<Method, List<CallbackKind>> kinds) {
         Map.Entry<Method, List<CallbackKind>> first =
                 kinds.entrySet().iterator().next();
         return new StartupFault(
-                first.getValue().get(0).annotationName() + " method " + type.getName() + "."
+                first.getValue().getFirst().annotationName() + " method " + type.getName() + "."
                         + first.getKey().getName() + "() belongs to the bean '" + beanName
                         + "', which is not a singleton: the instance to call is ambiguous",
                 "Make the bean a singleton, or move the callback to one; a bean of @LeadershipScope has @PostConstruct"

@@ -145,7 +145,8 @@ public final class CallbackPostProcessor
     }
 
     private synchronized boolean isKept(Object bean) {
-        return found != null && found.stream().anyMatch(ofBean -> ofBean.get(0).isOf(bean));
+        return found != null
+                && found.stream().anyMatch(ofBean -> ofBean.getFirst().isOf(bean));
     }
 
     @Override
@@ -157,7 +158,7 @@ public final class CallbackPostProcessor
     public void postProcessBeforeDestruction(Object bean, String beanName) {
         synchronized (this) {
             if (found != null) {
-                found.removeIf(ofBean -> ofBean.get(0).isOf(bean));
+                found.removeIf(ofBean -> ofBean.getFirst().isOf(bean));
                 return;
             }
         }

@@ -44,7 +44,7 @@ public final class ContextLeaderships implements Leaderships, DynamicNames {
         if (!declared.containsKey(name)) {
             leaderships.addListener(name, new Forwarder(name, all));
             // Its work may have to wait for listeners.
-            LeadershipCallbacks unused = all.of(name);
+            LeadershipCallbacks _ = all.of(name);
         }
         Leadership leadership = leaderships.get(name);
         declared.put(name, leadership);

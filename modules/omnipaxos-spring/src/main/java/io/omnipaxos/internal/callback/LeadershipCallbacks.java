@@ -499,9 +499,9 @@ public final class LeadershipCallbacks implements LeadershipListener {
      */
     void register(List<Callback> ofBean) {
         synchronized (monitor) {
-            Object bean = ofBean.get(0).receiver();
+            Object bean = ofBean.getFirst().receiver();
             if (callbacks.stream().anyMatch(callback -> callback.isOf(bean))
-                    || late.stream().anyMatch(waiting -> waiting.get(0).isOf(bean))) {
+                    || late.stream().anyMatch(waiting -> waiting.getFirst().isOf(bean))) {
                 return;
             }
             for (Callback callback : ofBean) {
@@ -527,7 +527,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
                 if (current != null
                         && current.remaining.get() == 0
                         && !workGate().hasFailed(current.term)
-                        && isRegistered(ofBean.get(0))) {
+                        && isRegistered(ofBean.getFirst())) {
                     startWork(ofBean, current.begun);
                 }
             }));
@@ -538,7 +538,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
     void unregister(Object bean) {
         synchronized (monitor) {
             callbacks.removeIf(callback -> callback.isOf(bean));
-            late.removeIf(ofBean -> ofBean.get(0).isOf(bean));
+            late.removeIf(ofBean -> ofBean.getFirst().isOf(bean));
         }
 
         tasks.release(bean);
@@ -558,7 +558,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
             presentChange = change;
         }
         boolean isUpToDate =
-                !revokeIfElected(ofBean) && Objects.equals(presentTenure, electedBeans.tenureOf(ofBean.get(0)));
+                !revokeIfElected(ofBean) && Objects.equals(presentTenure, electedBeans.tenureOf(ofBean.getFirst()));
         for (Callback callback : inOrder(ofBean.stream())) {
             Object present = switch (callback.kind()) {
                 case ELECTED -> isUpToDate || callback.startsWork() ? null : presentTenure;
@@ -573,7 +573,7 @@ public final class LeadershipCallbacks implements LeadershipListener {
 
     /** A bean that is initialized again may still run what it started before it was destroyed. Returns whether it is revoked. */
     private boolean revokeIfElected(List<Callback> ofBean) {
-        Tenure previous = electedBeans.tenureOf(ofBean.get(0));
+        Tenure previous = electedBeans.tenureOf(ofBean.getFirst());
         if (previous == null) {
             return false;
         }
@@ -690,15 +690,14 @@ public final class LeadershipCallbacks implements LeadershipListener {
      *
      * @param awaited whether leader-only work waits for it
      */
-    @SuppressWarnings("try")
     private boolean isolated(Object what, boolean awaited, Activities.Work work) {
         try {
             if (awaited) {
-                try (Admission.Scope scope = Preparations.enterCallback(workGate())) {
+                try (Admission.Scope _ = Preparations.enterCallback(workGate())) {
                     work.run();
                 }
                 CallbackQueue.decorateContinuations(next -> () -> {
-                    try (Admission.Scope scope = Preparations.enterCallback(workGate())) {
+                    try (Admission.Scope _ = Preparations.enterCallback(workGate())) {
                         next.run();
                     }
                 });

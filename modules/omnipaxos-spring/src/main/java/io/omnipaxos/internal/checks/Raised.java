@@ -30,7 +30,7 @@ enum Raised {
     /** Of events that are of these types. */
     static Raised of(List<Class<?>> types) {
         List<Raised> each = types.stream().map(Raised::of).distinct().toList();
-        return each.size() == 1 ? each.get(0) : BY_EITHER;
+        return each.size() == 1 ? each.getFirst() : BY_EITHER;
     }
 
     private static Raised of(Class<?> type) {

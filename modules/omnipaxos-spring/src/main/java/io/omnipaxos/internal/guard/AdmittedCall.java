@@ -45,11 +45,10 @@ final class AdmittedCall implements GuardedCall {
     }
 
     /** Does the work on this thread. The call ends with it, or with the stage that it returns. */
-    @SuppressWarnings("try")
     @Nullable
     Object proceed(Continuation work) throws Throwable {
         Object result;
-        try (Admission.Scope scope = bind()) {
+        try (Admission.Scope _ = bind()) {
 
             if (CurrentTransaction.mayCommit()) {
                 joinTransaction(
@@ -84,13 +83,13 @@ final class AdmittedCall implements GuardedCall {
         CompletableFuture<?> ready =
                 task == null || endOfUnit != null ? prepared : CompletableFuture.allOf(prepared, task.cancelled());
         CompletableFuture<@Nullable GuardedCall> entry = new CompletableFuture<>();
-        CompletableFuture<?> unused = entry.whenComplete((admitted, failure) -> {
+        var _ = entry.whenComplete((admitted, failure) -> {
             if (failure != null) {
                 callbacks.cancel(false);
                 close(failure);
             }
         });
-        unused = ready.handle(
+        var _ = ready.handle(
                 (result, failure) -> failure == null ? entry.complete(this) : entry.completeExceptionally(failure));
         return entry;
     }

@@ -81,12 +81,11 @@ record CallChain(List<ExclusiveCall> calls, boolean ofCoroutine) {
     }
 
     /** Returns the calling thread's context for the operators of a reactive call, which continue this chain. */
-    @SuppressWarnings("try")
     WorkContext forOperators() {
         if (calls.isEmpty() && OF_OPERATORS.get() == null) {
             return WorkContext.current();
         }
-        try (Admission.Scope scope = OF_OPERATORS.bind(this)) {
+        try (Admission.Scope _ = OF_OPERATORS.bind(this)) {
             return WorkContext.current();
         }
     }

@@ -191,7 +191,7 @@ final class ExclusiveCall implements GuardedCall {
 
     private void noteLateRelease() {
         cancelledCalls.put(lock.key(), this);
-        CompletableFuture<?> unused = released.thenRun(() -> cancelledCalls.remove(lock.key(), this));
+        var _ = released.thenRun(() -> cancelledCalls.remove(lock.key(), this));
     }
 
     /** Follows the end of a reactive method, whose transaction may commit from now on. */
@@ -216,7 +216,7 @@ final class ExclusiveCall implements GuardedCall {
             return release(failure);
         }
         noteLateRelease();
-        CompletableFuture<?> unused = idle.thenCompose(done -> release(failure));
+        var _ = idle.thenCompose(done -> release(failure));
         return CompletableFuture.completedFuture(false);
     }
 
@@ -225,7 +225,7 @@ final class ExclusiveCall implements GuardedCall {
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<?> release = finish(failure) ? lock.release() : CompletableFuture.completedFuture(true);
-        CompletableFuture<?> unused = release.thenRun(() -> released.complete(true));
+        var _ = release.thenRun(() -> released.complete(true));
         return release;
     }
 

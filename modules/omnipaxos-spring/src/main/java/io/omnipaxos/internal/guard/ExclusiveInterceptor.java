@@ -93,7 +93,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
             // Only now, because the method may have begun a transaction of its own.
             call.reads().refuseSnapshots();
             // The leader check of a retry has bound its own token.
-            try (Admission.Scope scope = GrantedLock.bindTokenOf(call.lock())) {
+            try (Admission.Scope _ = GrantedLock.bindTokenOf(call.lock())) {
                 Object result;
                 try {
                     result = invocation.proceed();
@@ -117,7 +117,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
 
     private @Nullable Object proceed(MethodInvocation invocation, ExclusiveCall call) throws Throwable {
         Object result;
-        try (Admission.Scope scope = call.bind()) {
+        try (Admission.Scope _ = call.bind()) {
             result = fencing.get()
                     .proceedWithOwnLock(
                             invocation, call.lock(), () -> call.isOnlyUser() && isNextToTransaction(invocation));
@@ -158,7 +158,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
     private static CompletableFuture<?> endAfter(CompletionStage<?> stage, ExclusiveCall call) {
         CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         stage.whenComplete((value, thrown) -> failureOfResult(call, thrown).thenAccept(failure -> {
-            CompletableFuture<?> unused = call.end(failure).thenRun(() -> {
+            var _ = call.end(failure).thenRun(() -> {
                 if (failure == null) {
                     result.complete(value);
                 } else {
@@ -213,7 +213,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         @Nullable
         ExclusiveCall await() {
             Optional<FencedLock> lock;
-            try (Admission.Scope deferred = reads.defer()) {
+            try (Admission.Scope _ = reads.defer()) {
                 lock = lender.tryLock(key, waitFor);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
@@ -231,21 +231,21 @@ final class ExclusiveInterceptor implements MethodInterceptor {
         CompletableFuture<@Nullable GuardedCall> send() {
             CompletableFuture<Optional<FencedLock>> request;
             // The work belongs to other threads than the caller's session and transaction, so the checks never run.
-            try (Admission.Scope deferred = reads.defer()) {
+            try (Admission.Scope _ = reads.defer()) {
                 request = lender.acquire(key, waitFor);
             } catch (RuntimeException failure) {
                 throw failed(failure);
             }
             CompletableFuture<@Nullable GuardedCall> result = new CompletableFuture<>();
-            CompletableFuture<?> unused = result.whenComplete((call, failure) -> request.cancel(false));
-            unused = request.whenComplete((lock, failure) -> {
+            var _ = result.whenComplete((call, failure) -> request.cancel(false));
+            var _ = request.whenComplete((lock, failure) -> {
                 if (failure != null) {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
                     observed.notAcquired(cause == null ? failure : cause);
                     result.completeExceptionally(failure);
                 } else if (method.mayReadToken() && lock.orElse(null) instanceof GrantedLock granted) {
                     // A cancellation completes the result, and then releases the lock at once.
-                    CompletableFuture<?> unusedDelivery = CompletableFuture.anyOf(granted.prepareToken(), result)
+                    CompletableFuture<?> _ = CompletableFuture.anyOf(granted.prepareToken(), result)
                             .whenComplete((ready, cancelled) -> deliver(lock, result));
                 } else {
                     deliver(lock, result);
@@ -258,7 +258,7 @@ final class ExclusiveInterceptor implements MethodInterceptor {
             try {
                 ExclusiveCall call = enter(lock);
                 if (!result.complete(call) && call != null) {
-                    CompletableFuture<?> unused = call.end(new CancellationException());
+                    var _ = call.end(new CancellationException());
                 }
             } catch (RuntimeException rejected) {
                 result.completeExceptionally(rejected);

@@ -28,7 +28,7 @@ final class ExclusiveMethods {
         List<StartupFault> faults = new ArrayList<>();
         for (CandidateMethod candidate : rules.of(type).exclusive()) {
             try {
-                ExclusiveMethod unused = of(candidate);
+                ExclusiveMethod _ = of(candidate);
             } catch (OmniPaxosStartupException invalid) {
                 faults.addAll(invalid.faults());
             }

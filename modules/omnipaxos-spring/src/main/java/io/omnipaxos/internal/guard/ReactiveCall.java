@@ -115,7 +115,7 @@ final class ReactiveCall {
                                 .orElse(WorkContext.empty())),
                 chainOfCaller(subscriber).plus(chainOf(subscriber)),
                 subscriber);
-        try (Admission.Scope scope = surrounding.bind()) {
+        try (Admission.Scope _ = surrounding.bind()) {
             CompletableFuture<@Nullable GuardedCall> entry = guard.get();
             if (entry.isDone() && !entry.isCompletedExceptionally()) {
                 GuardedCall call = entry.join();
@@ -149,7 +149,7 @@ final class ReactiveCall {
                 .flatMapMany(call -> claimed.compareAndSet(false, true) ? run(call, surrounding) : Flux.empty())
                 .doFinally(signal -> {
                     entry.cancel(false);
-                    CompletableFuture<?> unused = entry.thenAccept(call -> {
+                    var _ = entry.thenAccept(call -> {
                         if (call != null && claimed.compareAndSet(false, true)) {
                             cancel(call);
                         }
@@ -189,12 +189,12 @@ final class ReactiveCall {
     }
 
     private static void cancel(GuardedCall call) {
-        CompletableFuture<?> unused = call.end(new CancellationException());
+        var _ = call.end(new CancellationException());
     }
 
     private Flux<Object> invoke(GuardedCall call, Surrounding surrounding) {
-        try (Admission.Scope outer = surrounding.bind();
-                Admission.Scope scope = call.bind()) {
+        try (Admission.Scope _ = surrounding.bind();
+                Admission.Scope _ = call.bind()) {
             CallChain chain = CallChain.current();
             WorkContext work = chain.forOperators();
             Object result = execution.isCoroutine()
@@ -246,7 +246,7 @@ final class ReactiveCall {
         }
 
         void run(Runnable signal) {
-            try (Admission.Scope scope = bind()) {
+            try (Admission.Scope _ = bind()) {
                 signal.run();
             }
         }

@@ -55,9 +55,9 @@ final class SharedLock implements FencedLocks {
         waiting.add(request);
         CompletableFuture<Boolean> timer = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-        CompletableFuture<?> unused = request.whenComplete((lock, failure) -> timer.cancel(false));
+        var _ = request.whenComplete((lock, failure) -> timer.cancel(false));
         // The application's continuations must not run on the JVM's shared timer.
-        unused = timer.thenRunAsync(() -> request.complete(Optional.empty()));
+        var _ = timer.thenRunAsync(() -> request.complete(Optional.empty()));
         return request;
     }
 

@@ -1,7 +1,6 @@
 package io.omnipaxos.internal.node;
 
 import io.omnipaxos.internal.concurrent.ShutdownThreads;
-import java.util.concurrent.CompletableFuture;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -31,7 +30,7 @@ public final class AdmissionEnd implements ApplicationListener<ContextClosedEven
             // Leader-only work or a callback may be closing the context.
             closed = ShutdownThreads.closing();
             node.stopAdmitting();
-            CompletableFuture<Boolean> unused = node.handOver();
+            var _ = node.handOver();
         }
     }
 

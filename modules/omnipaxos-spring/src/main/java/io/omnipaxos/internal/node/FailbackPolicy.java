@@ -168,7 +168,7 @@ final class FailbackPolicy {
                 .findFirst()
                 .orElse(0L);
         // A negative selection is a blocked one, which is reported only if it lasts.
-        long selection = best != 0 || requesters.isEmpty() ? best : -requesters.get(0);
+        long selection = best != 0 || requesters.isEmpty() ? best : -requesters.getFirst();
         if (selection != selected) {
             selected = selection;
             selectedSince = view.nanos();

@@ -54,9 +54,9 @@ public final class NameChecks extends AbstractLifecycle {
                         warnOfUnknown(property, name, declared);
                     } else if (!similar.contains(name)) {
                         faults.add(new StartupFault(
-                                property + " lists '" + name + "', but the application declares '" + similar.get(0)
+                                property + " lists '" + name + "', but the application declares '" + similar.getFirst()
                                         + "'. Names must match exactly.",
-                                "Write '" + similar.get(0) + "' in " + property + "."));
+                                "Write '" + similar.getFirst() + "' in " + property + "."));
                     }
                 }));
         if (!faults.isEmpty()) {

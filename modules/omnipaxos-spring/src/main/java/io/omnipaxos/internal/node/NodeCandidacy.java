@@ -32,8 +32,7 @@ public final class NodeCandidacy extends AbstractLifecycle {
     public void stop(Runnable callback) {
         super.stop();
         // Until somebody leads, this application can still pass on what is asked of a leader.
-        CompletableFuture<Void> unused =
-                node.handOver().thenCompose(this::takenOver).whenComplete((taken, failure) -> callback.run());
+        var _ = node.handOver().thenCompose(this::takenOver).whenComplete((taken, failure) -> callback.run());
     }
 
     private CompletableFuture<Void> takenOver(boolean handedOver) {

@@ -87,7 +87,7 @@ public final class CachedScan<T> {
         long start = nanoTime.getAsLong();
         T fresh = scan.get();
         long cost = nanoTime.getAsLong() - start;
-        long validUntil = start + cost + Math.min(MAX_NANOS, Math.max(MIN_NANOS, COST_FACTOR * cost));
+        long validUntil = start + cost + Math.clamp(COST_FACTOR * cost, MIN_NANOS, MAX_NANOS);
         kept = size.applyAsInt(fresh) > SMALL ? new Kept<>(fresh, validUntil, cost > SLOW_NANOS) : null;
         return fresh;
     }

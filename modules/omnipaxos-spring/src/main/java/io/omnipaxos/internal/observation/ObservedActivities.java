@@ -55,7 +55,7 @@ public final class ObservedActivities implements Activities, NodeObserver {
             observation.stop();
             throw refused;
         }
-        CompletableFuture<Committed> unused = answer.whenComplete((committed, failure) -> {
+        var _ = answer.whenComplete((committed, failure) -> {
             if (failure == null) {
                 context.committed(committed);
             } else {
@@ -67,11 +67,10 @@ public final class ObservedActivities implements Activities, NodeObserver {
     }
 
     @Override
-    @SuppressWarnings("try")
     public void callback(String kind, String method, Work work) throws Throwable {
         CallbackContext context = new CallbackContext(kind, method);
         Observation observation = OmniPaxosObservation.CALLBACK.start(callback, CALLBACK, () -> context, registry);
-        try (Observation.Scope scope = observation.openScope()) {
+        try (Observation.Scope _ = observation.openScope()) {
             work.run();
             context.returned();
         } catch (Throwable thrown) {
@@ -86,7 +85,7 @@ public final class ObservedActivities implements Activities, NodeObserver {
     public void handover(long successor, String reason, CompletionStage<Boolean> over) {
         HandoverContext context = new HandoverContext(successor, reason);
         Observation observation = OmniPaxosObservation.HANDOVER.start(handover, HANDOVER, () -> context, registry);
-        CompletionStage<Boolean> unused = over.whenComplete((inTime, failure) -> {
+        var _ = over.whenComplete((inTime, failure) -> {
             context.over(Boolean.TRUE.equals(inTime));
             observation.stop();
         });

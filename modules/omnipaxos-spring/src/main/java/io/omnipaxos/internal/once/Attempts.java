@@ -63,7 +63,7 @@ final class Attempts implements AutoCloseable {
      */
     @Nullable
     Attempt begin(String id, Duration wait) throws InterruptedException {
-        try (Admission.Scope detached = WorkContext.empty().bind()) {
+        try (Admission.Scope _ = WorkContext.empty().bind()) {
             Attempt own = running.get(id);
             if (own != null && own.isOfCurrentThread()) {
                 return null;
@@ -93,7 +93,7 @@ final class Attempts implements AutoCloseable {
 
     private @Nullable Attempt start(String id, FencedLock lock) {
         RunOnceRecord started = null;
-        try (Admission.Scope fenced = GrantedLock.bindTokenOf(lock)) {
+        try (Admission.Scope _ = GrantedLock.bindTokenOf(lock)) {
             started = records.start(id, lock.fencingToken());
         } finally {
             if (started == null) {
@@ -116,8 +116,8 @@ final class Attempts implements AutoCloseable {
     <E extends Throwable> void run(Attempt attempt, RunOnceRunner.Work<E> work) throws E {
         LOGGER.info("Starting run-once work '{}'", attempt.id());
         running.put(attempt.id(), attempt);
-        try (Admission.Scope token = GrantedLock.bindTokenOf(attempt.lock());
-                Admission.Scope ofRun = attempt.progress().bind()) {
+        try (Admission.Scope _ = GrantedLock.bindTokenOf(attempt.lock());
+                Admission.Scope _ = attempt.progress().bind()) {
             work.run(attempt);
         } catch (Throwable failure) {
             end(attempt, Attempt.describe(failure));
@@ -164,7 +164,7 @@ final class Attempts implements AutoCloseable {
     }
 
     private void record(RunOnceRecord ended) {
-        try (Admission.Scope detached = WorkContext.empty().bind()) {
+        try (Admission.Scope _ = WorkContext.empty().bind()) {
             records.end(ended);
         }
         if (ended.isCompleted()) {

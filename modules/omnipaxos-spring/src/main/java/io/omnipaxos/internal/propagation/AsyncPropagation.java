@@ -55,11 +55,10 @@ final class AsyncPropagation {
         return invocation.proceed();
     }
 
-    @SuppressWarnings("try")
     private static @Nullable Object restore(MethodInvocation invocation) throws Throwable {
         if (invocation instanceof ProxyMethodInvocation ofProxy
                 && ofProxy.getUserAttribute(ATTRIBUTE) instanceof WorkContext context) {
-            try (Admission.Scope scope = context.bind()) {
+            try (Admission.Scope _ = context.bind()) {
                 try {
                     return invocation.proceed();
                 } finally {

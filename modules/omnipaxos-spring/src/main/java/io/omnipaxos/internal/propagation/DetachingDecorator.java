@@ -17,12 +17,11 @@ record DetachingDecorator(TaskDecorator existing) implements TaskDecorator {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     @Override
-    @SuppressWarnings("try")
     public Runnable decorate(Runnable task) {
         if (WorkContext.current().isEmpty() || !isScheduled(task)) {
             return existing.decorate(task);
         }
-        try (Admission.Scope scope = WorkContext.empty().bind()) {
+        try (Admission.Scope _ = WorkContext.empty().bind()) {
             return existing.decorate(task);
         }
     }

@@ -93,10 +93,9 @@ final class FencedExecutors {
     }
 
     /** Does not wait, because the executor may be busy. */
-    @SuppressWarnings("try")
     private static void probe(String beanName, Executor executor) {
-        try (Admission.Scope alone = WorkContext.empty().bind();
-                Admission.Scope marked = PROBE.bind(true)) {
+        try (Admission.Scope _ = WorkContext.empty().bind();
+                Admission.Scope _ = PROBE.bind(true)) {
             executor.execute(() -> {
                 if (PROBE.get() == null) {
                     warn(beanName);

@@ -37,9 +37,8 @@ interface InheritingTask extends Runnable {
         }
 
         @Override
-        @SuppressWarnings("try")
         public void run() {
-            try (Admission.Scope scope = context.bind()) {
+            try (Admission.Scope _ = context.bind()) {
                 original.run();
             }
         }

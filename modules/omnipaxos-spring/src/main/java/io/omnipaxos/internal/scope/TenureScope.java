@@ -278,9 +278,8 @@ public final class TenureScope implements Scope, DisposableBean {
     }
 
     /** Checks outside the caller's work, which may belong to another name or to an earlier start of the node. */
-    @SuppressWarnings("try")
     private boolean isPresent(long token) {
-        try (Admission.Scope detached = WorkContext.empty().bind()) {
+        try (Admission.Scope _ = WorkContext.empty().bind()) {
             return LeadershipView.of(leadership.get()).admitsWork(token);
         } catch (BeansException ending) {
             return false;

@@ -121,13 +121,13 @@ public abstract class StorageContract extends SnapshotContract {
         storage.write(WriteBatch.entries(new LogWrite(3, commands(300, 1))));
         restart();
         assertThat(storage.read(2, 3, Long.MAX_VALUE))
-                .containsExactly(commands(2, 1).get(0), commands(300, 1).get(0));
+                .containsExactly(commands(2, 1).getFirst(), commands(300, 1).getFirst());
     }
 
     @Test
     void aReadEndsBeforeTheEntryThatWouldExceedTheBytes() {
         storage.write(append(1, 5));
-        long size = commands(1, 1).get(0).size();
+        long size = commands(1, 1).getFirst().size();
 
         for (boolean restarted : new boolean[] {false, true}) {
             if (restarted) {

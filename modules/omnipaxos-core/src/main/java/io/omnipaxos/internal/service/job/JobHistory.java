@@ -48,7 +48,7 @@ final class JobHistory {
             runs.remove(runs.stream()
                     .filter(run -> isSettled(run) && !keptFailures.contains(run))
                     .findFirst()
-                    .orElse(runs.get(0)));
+                    .orElse(runs.getFirst()));
         }
     }
 
@@ -73,7 +73,7 @@ final class JobHistory {
                 .filter(times -> times.reason().isMissed() == added.reason().isMissed())
                 .toList();
         if (sameKind.size() > RANGES) {
-            passed.remove(sameKind.get(0));
+            passed.remove(sameKind.getFirst());
         }
     }
 

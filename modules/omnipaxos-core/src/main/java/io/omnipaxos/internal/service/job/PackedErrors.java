@@ -65,7 +65,7 @@ final class PackedErrors {
         if (deflater == null) {
             deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
         }
-        int dictionary = dictionaryFor(errors.get(errors.size() - 1));
+        int dictionary = dictionaryFor(errors.getLast());
         deflater.reset();
         deflater.setDictionary(dictionaries.get(dictionary));
         ByteArrayOutputStream packed = new ByteArrayOutputStream();

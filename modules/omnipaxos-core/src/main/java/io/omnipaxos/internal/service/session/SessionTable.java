@@ -123,38 +123,40 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
             return NO_RESULT;
         }
         synchronized (monitor) {
-            if (decoded instanceof SessionCommand.RevokeLock revoke) {
-                return locks.revoke(index, revoke) ? REVOKED.clone() : NO_RESULT;
-            }
-            apply(index, decoded);
+            return apply(index, decoded);
         }
-        return NO_RESULT;
     }
 
-    private void apply(long index, SessionCommand command) {
+    private byte[] apply(long index, SessionCommand command) {
         switch (command) {
             case SessionCommand.UpdateLock lock when sessions.containsKey(lock.session()) -> locks.update(index, lock);
             case SessionCommand.RecordLock lock when sessions.containsKey(lock.session()) -> locks.record(index, lock);
-            case SessionCommand.UpdateNames batch when sessions.containsKey(batch.session()) ->
+            case SessionCommand.UpdateNames batch
+            when sessions.containsKey(batch.session()) ->
                 batch.updates().forEach(update -> names.update(index, batch.session(), update));
             case SessionCommand.Open open -> {
                 tokens.raiseTo(open.highestToken());
-                changeSessions(all ->
-                    all.put(index, new Session(index, open.owner(), open.attempt(), open.pid(), open.durationNanos())));
+                changeSessions(all -> all.put(
+                        index, new Session(index, open.owner(), open.attempt(), open.pid(), open.durationNanos())));
             }
-            case SessionCommand.Close close when sessions.containsKey(close.session()) -> {
+            case SessionCommand.Close close
+            when sessions.containsKey(close.session()) -> {
                 changeSessions(all -> all.remove(close.session()));
                 names.close(index, close.session());
                 locks.close(index, close.session(), close.wallMillis());
             }
             case SessionCommand.Sweep sweep -> locks.sweep(index, sweep.wallMillis());
-            case SessionCommand.UpdateLock _, SessionCommand.RecordLock _, SessionCommand.UpdateNames _, SessionCommand.Close _ -> {
+            case SessionCommand.UpdateLock _,
+                    SessionCommand.RecordLock _,
+                    SessionCommand.UpdateNames _,
+                    SessionCommand.Close _ -> {
                 // The session has ended.
             }
-            case SessionCommand.RevokeLock _ -> {
-                // The caller applies it, because it has a result.
+            case SessionCommand.RevokeLock revoke -> {
+                return locks.revoke(index, revoke) ? REVOKED.clone() : NO_RESULT;
             }
         }
+        return NO_RESULT;
     }
 
     private void changeSessions(Consumer<SortedMap<Long, Session>> change) {

@@ -18,14 +18,13 @@ public interface AdmittedWork extends Admission {
      *
      * @param admission must not be bound to any thread
      */
-    @SuppressWarnings("try")
     static @Nullable AdmittedWork of(Admission admission) {
         if (admission instanceof AdmittedWork own) {
             return own;
         }
         // A decorator of the application reveals the work only by binding it.
-        try (Admission.Scope alone = WorkContext.empty().bind();
-                Admission.Scope bound = admission.bind()) {
+        try (Admission.Scope _ = WorkContext.empty().bind();
+                Admission.Scope _ = admission.bind()) {
             return WorkContext.current().values(AdmittedWork.class).stream()
                     .findAny()
                     .orElse(null);

@@ -273,8 +273,9 @@ public final class WorkUnits {
     /** Returns the cancellation if that is due instead of an interrupt. */
     @SuppressWarnings("ReferenceEquality")
     private synchronized @Nullable Runnable closeAndInterrupt(Object key) {
-        boolean oldest =
-                !open.isEmpty() && open.get(0).key() == key && open.get(0).kind() != Kind.LOG_CALL;
+        boolean oldest = !open.isEmpty()
+                && open.getFirst().key() == key
+                && open.getFirst().kind() != Kind.LOG_CALL;
         if (oldest) {
             endedNanos = nanoTime.getAsLong();
         }

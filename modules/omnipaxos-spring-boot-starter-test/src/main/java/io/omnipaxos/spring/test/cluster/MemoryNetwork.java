@@ -97,7 +97,7 @@ final class MemoryNetwork implements AutoCloseable {
         boolean isPlugged = ports.get(sender.pid) == sender;
         if (isPlugged && receiver != null && passes(sender.pid, envelope.to())) {
             receiver.heardAt.put(sender.pid, System.nanoTime());
-            boolean unused = receiver.receiver().received(envelope);
+            boolean _ = receiver.receiver().received(envelope);
         }
     }
 

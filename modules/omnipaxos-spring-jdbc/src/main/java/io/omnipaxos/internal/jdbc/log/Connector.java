@@ -85,7 +85,7 @@ final class Connector {
         } finally {
             if (bypass && !next.isDone()) {
                 // The server may admit no further connection, or the pool may obtain its credentials elsewhere.
-                CompletableFuture<?> unused = start(pooledAttempts, this::openPooled);
+                var _ = start(pooledAttempts, this::openPooled);
             }
         }
     }

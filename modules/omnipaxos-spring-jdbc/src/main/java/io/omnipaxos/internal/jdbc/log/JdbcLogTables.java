@@ -365,7 +365,7 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
     @Override
     public void createSlots() {
         String count = "SELECT COUNT(*) FROM omnipaxos_lock WHERE cluster_id = ?";
-        if (query(count, (row, number) -> row.getInt(1), cluster).get(0) < Slot.COUNT) {
+        if (query(count, (row, number) -> row.getInt(1), cluster).getFirst() < Slot.COUNT) {
             SlotStatements insert = SlotStatements.create(platform, cluster);
             update(insert.text(), insert.values());
         }
@@ -471,7 +471,7 @@ final class JdbcLogTables implements LogTables, SlotTable<LogTables.Poll> {
     }
 
     private void execute(String statement, Object[] values) {
-        boolean unused = connection.run(statement, values, write -> {
+        boolean _ = connection.run(statement, values, write -> {
             try {
                 write.execute();
             } catch (SQLException failure) {

@@ -35,7 +35,7 @@ record PollRequests(String channel, Runnable receiver) {
     /** Never fails. A refusal, as for a missing permission, is caught within the statement so that it does not cost the connection. */
     static void send(ReservedConnection connection, String channel) {
         try {
-            boolean unused = connection.run("SELECT pg_notify(?, '')", new Object[] {channel}, notify -> {
+            boolean _ = connection.run("SELECT pg_notify(?, '')", new Object[] {channel}, notify -> {
                 try {
                     return notify.execute();
                 } catch (SQLException refused) {

@@ -163,7 +163,7 @@ final class ReservedConnection implements AutoCloseable {
                 task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException interruption) {
                 interrupted = true;
-            } catch (ExecutionException | TimeoutException ignored) {
+            } catch (ExecutionException | TimeoutException _) {
                 // Only whether it has ended matters.
             }
         }
@@ -200,7 +200,7 @@ final class ReservedConnection implements AutoCloseable {
     private void giveBack() {
         connector.close();
         if (connection != null) {
-            boolean unused = endsWithin(CANCEL_TIMEOUT, CompletableFuture.runAsync(connection::giveBack, threads));
+            boolean _ = endsWithin(CANCEL_TIMEOUT, CompletableFuture.runAsync(connection::giveBack, threads));
         }
     }
 }

@@ -69,7 +69,7 @@ final class Schema {
         String name = names.of(Table.LOCK);
         SQLException failure = prepare(
                 Table.LOCK,
-                statements(platform.lockScript(), names.qualifiedPrefix()).get(0),
+                statements(platform.lockScript(), names.qualifiedPrefix()).getFirst(),
                 create);
         if (failure == null && hasKey(Table.LOCK)) {
             return null;
@@ -144,8 +144,8 @@ final class Schema {
         if (prefixes.isEmpty() || prefixes.contains(names.schema() + "." + names.prefix())) {
             return "";
         }
-        String setting = TableNames.isConfigurable(connection.getMetaData(), prefixes.get(0))
-                ? "set omnipaxos.database.table-prefix=" + prefixes.get(0) + " or "
+        String setting = TableNames.isConfigurable(connection.getMetaData(), prefixes.getFirst())
+                ? "set omnipaxos.database.table-prefix=" + prefixes.getFirst() + " or "
                 : "";
         return "Such tables exist as " + String.join("*, ", prefixes.subList(0, Math.min(prefixes.size(), MAX_LISTED)))
                 + "*. If they belong to this application, " + setting

@@ -57,7 +57,7 @@ final class ServerSidePrepare {
 
     void configure(Statement statement) throws SQLException {
         if (setPrepareThreshold != null) {
-            Object unused = ReflectionUtils.invokeMethod(
+            Object _ = ReflectionUtils.invokeMethod(
                     setPrepareThreshold, statement.unwrap(setPrepareThreshold.getDeclaringClass()), 0);
         }
     }

@@ -122,7 +122,7 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
     @Override
     public void stop(Runnable callback) {
         running = false;
-        CompletableFuture<Void> unused = CompletableFuture.allOf(
+        var _ = CompletableFuture.allOf(
                         jobs.values().stream().map(Declared::stop).toArray(CompletableFuture<?>[]::new))
                 .orTimeout(STOP_SECONDS, TimeUnit.SECONDS)
                 .whenComplete((stopped, failure) -> callback.run());
@@ -241,7 +241,7 @@ public final class ContextKeyedJobs implements KeyedJobs, SmartLifecycle, SmartA
         public CompletableFuture<Void> refresh() {
             // A further listing after a rollback does no harm.
             boolean deferred = CurrentTransaction.afterCompletion(committed -> {
-                CompletableFuture<Void> unused = refreshNow();
+                var _ = refreshNow();
             });
             return deferred ? CompletableFuture.completedFuture(null) : refreshNow();
         }

@@ -61,8 +61,7 @@ final class JobSleep {
         this.planner = planner;
         this.timers = timers;
         this.polls = policy.externalLock() != null;
-        this.queuedMillis =
-                Math.max(WAIT_MILLIS, Math.min(SWEEP_MILLIS, policy.gracePeriod() / QUEUED_STEPS_PER_GRACE_PERIOD));
+        this.queuedMillis = Math.clamp(policy.gracePeriod() / QUEUED_STEPS_PER_GRACE_PERIOD, WAIT_MILLIS, SWEEP_MILLIS);
         this.expectedAt = past.expectedAt;
         this.behindSince = past.behindSince;
     }

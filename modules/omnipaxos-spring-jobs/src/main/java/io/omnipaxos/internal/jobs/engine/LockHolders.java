@@ -54,6 +54,6 @@ final class LockHolders {
                 && runs.stream()
                         .filter(run -> run.isRunning() && !isLost(run))
                         .anyMatch(run -> !lock.hasExpired(run, tenure.now())
-                                || (run.equals(runs.get(runs.size() - 1)) && !JobPlanner.isRequested(record)));
+                                || (run.equals(runs.getLast()) && !JobPlanner.isRequested(record)));
     }
 }

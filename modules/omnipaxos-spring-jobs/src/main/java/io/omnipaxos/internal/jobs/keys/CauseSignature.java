@@ -32,7 +32,7 @@ public record CauseSignature(String site, String wording) {
         RunError error = RunError.parse(Objects.requireNonNullElse(run.error(), ""));
         String root = error.rootCause();
         int end = root.contains(":") ? root.indexOf(':') : root.length();
-        String frame = error.frames().isEmpty() ? "" : error.frames().get(0);
+        String frame = error.frames().isEmpty() ? "" : error.frames().getFirst();
         return new CauseSignature(
                 run.outcome() + " " + root.substring(0, end) + " " + frame, wording(root.substring(end), key));
     }

@@ -122,7 +122,7 @@ final class KeyRemoval {
                         KeyNames.jobName(job.name(), key.key()), new JobCommand.Remove(key.lastSeen())));
             }
         } finally {
-            CompletableFuture<Void> unused = CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
+            var _ = CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
                     .whenComplete((removed, failure) -> {
                         mayForget = mayForget || !writes.isEmpty();
                         removing = false;

@@ -15,7 +15,6 @@ import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.Turn;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,7 +142,7 @@ public final class KeyedRecord {
 
     private void append(JobCommand command, long now, Runnable onAccepted, Runnable onFailure) {
         writing = true;
-        CompletableFuture<Boolean> unused = environment.append(job, command).whenComplete((accepted, failure) -> {
+        var _ = environment.append(job, command).whenComplete((accepted, failure) -> {
             synchronized (this) {
                 writing = false;
                 if (failure == null && accepted) {

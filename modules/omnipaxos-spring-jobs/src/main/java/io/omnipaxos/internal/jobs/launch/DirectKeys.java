@@ -58,14 +58,13 @@ final class DirectKeys {
     }
 
     /** Returns the leadership of a valid key, once this node holds it or has waited in vain. The node stays a candidate for it. */
-    @SuppressWarnings("try")
     Leadership leadership(String job, String key) throws InterruptedException {
         requireValid(job, key);
         DynamicNames names = DynamicNames.of(beans.getBean(Leaderships.class));
         String name = KeyNames.leadership(job, key);
         Semaphore changes = new Semaphore(0);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(GRANT_SECONDS);
-        try (Leaderships.Registration watch = names.watch(changed -> changes.release())) {
+        try (Leaderships.Registration _ = names.watch(changed -> changes.release())) {
             Leadership leadership = names.declare(name);
             while (!LeadershipView.of(leadership).admitsWork()
                     && changes.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {

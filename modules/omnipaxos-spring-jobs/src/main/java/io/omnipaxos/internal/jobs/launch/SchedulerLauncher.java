@@ -35,7 +35,7 @@ public record SchedulerLauncher(TaskScheduler scheduler, SchedulerThreads thread
     @Override
     public boolean rejects() {
         try {
-            Launch unused = launch(() -> {}, () -> {});
+            Launch _ = launch(() -> {}, () -> {});
             return false;
         } catch (RejectedExecutionException rejected) {
             return true;

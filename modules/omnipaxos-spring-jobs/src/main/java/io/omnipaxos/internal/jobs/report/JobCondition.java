@@ -48,7 +48,7 @@ public record JobCondition(
                 status,
                 active,
                 conditions,
-                runs.isEmpty() ? 0 : runs.get(runs.size() - 1).claim().startedAt(),
-                passed.isEmpty() ? 0 : passed.get(passed.size() - 1).last());
+                runs.isEmpty() ? 0 : runs.getLast().claim().startedAt(),
+                passed.isEmpty() ? 0 : passed.getLast().last());
     }
 }

@@ -43,7 +43,7 @@ final class AppendPace {
     synchronized void ended(Append append, boolean committed) {
         pending.remove(append);
         long took = nanos.getAsLong() - append.began;
-        limit = committed ? Math.max(MIN_WAIT_NANOS, Math.min(MAX_WAIT_NANOS, 3 * took)) : 0;
+        limit = committed ? Math.clamp(3 * took, MIN_WAIT_NANOS, MAX_WAIT_NANOS) : 0;
     }
 
     synchronized long patienceNanos() {

@@ -59,7 +59,7 @@ public final class FailureText {
                     .forEach(frame -> frames.add(shorten(text(frame), MAX_FRAMES_LENGTH)));
         }
         while (length(String.join("", frames)) > MAX_FRAMES_LENGTH) {
-            frames.remove(frames.size() - 1);
+            frames.removeLast();
         }
         return frames;
     }
@@ -131,7 +131,7 @@ public final class FailureText {
         List<Throwable> chain = new ArrayList<>(List.of(failure));
         try {
             while (chain.size() < MAX_DEPTH) {
-                Throwable cause = chain.get(chain.size() - 1).getCause();
+                Throwable cause = chain.getLast().getCause();
                 if (cause == null || chain.stream().anyMatch(seen -> seen == cause)) {
                     break;
                 }

@@ -105,10 +105,9 @@ public final class Job {
     }
 
     /** @param source called with the lock */
-    @SuppressWarnings("try")
     private void submit(Function<Active, @Nullable Input> source) {
         // The calling thread may be inside a run, whose token and outcome the job must not touch.
-        try (Admission.Scope independent = WorkContext.empty().bind()) {
+        try (Admission.Scope _ = WorkContext.empty().bind()) {
             Active current = step(source);
             Effect effect;
             while (current != null && (effect = next(current)) != null) {
@@ -241,9 +240,8 @@ public final class Job {
 
     // Queries
 
-    @SuppressWarnings("try")
     synchronized <T> T read(BiFunction<JobMachine, View, T> query) {
-        try (Admission.Scope independent = WorkContext.empty().bind()) {
+        try (Admission.Scope _ = WorkContext.empty().bind()) {
             Active current = active == null ? activate() : active;
             T result = query.apply(current.machine(), new JobView(this, current.effects(), Job::record));
             if (active == null) {

@@ -3,7 +3,6 @@ package io.omnipaxos.internal.jobs.runtime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +34,7 @@ public interface JobThread extends Executor {
             @Override
             public void schedule(long delayMillis, Runnable task) {
                 try {
-                    Future<?> unused = executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+                    var _ = executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
                 } catch (RejectedExecutionException closed) {
                     // The next leader continues the jobs.
                 }

@@ -71,7 +71,7 @@ final class ObservedTimer {
         Supplier<LockAttempt> attempt =
                 SingletonSupplier.of(() -> new LockAttempt(job, timer, time, deadline, false).begin());
         try {
-            Launcher.Launch unused =
+            Launcher.Launch _ =
                     timer.task().launcher().launch(() -> attempt.get().proceed(), () -> {});
         } catch (RejectedExecutionException shutDown) {
             job.submit(new Input.LockTried(timer.id(), time, true, Input.LockTried.Result.UNDECIDED));

@@ -56,7 +56,7 @@ record LockedRequests(String job, NodeJobs node, AdoptedLock lock, ExternalLock 
                         ? Schedule.LONG_AGO
                         : until;
             }
-            boolean wasSkipped = !runs.isEmpty() && runs.get(runs.size() - 1).outcome() == RunRecord.Outcome.SKIPPED;
+            boolean wasSkipped = !runs.isEmpty() && runs.getLast().outcome() == RunRecord.Outcome.SKIPPED;
             long takenAt = table.takenAt(lock.name());
             long heldUntil = table.heldUntil(lock.name());
             // A column may round the end of a released lock up to the next second.

@@ -22,11 +22,10 @@ public record TimeLimit(Duration limit) {
     public <T> @Nullable T run(Supplier<@Nullable T> commands) {
         Interrupter caller = new Interrupter(Thread.currentThread());
         CompletableFuture<Void> end = new CompletableFuture<>();
-        CompletableFuture<Void> unused = end.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-                .exceptionally(late -> {
-                    caller.interrupt();
-                    return null;
-                });
+        var _ = end.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS).exceptionally(late -> {
+            caller.interrupt();
+            return null;
+        });
         RuntimeException failure;
         try {
             return commands.get();

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -138,8 +137,7 @@ public final class LeaderConnections implements AutoCloseable {
     /** Another node may lead by then, and nobody ask for what is kept. */
     private void closeIdleLater() {
         if (closesIdle.compareAndSet(false, true)) {
-            ScheduledFuture<?> unused =
-                    watch.schedule(this::closeIdle, OutgoingConnection.KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS);
+            var _ = watch.schedule(this::closeIdle, OutgoingConnection.KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS);
         }
     }
 

@@ -289,6 +289,6 @@ public final class OutgoingConnection extends DefaultBHttpClientConnection {
     }
 
     private static int millis(Duration timeout) {
-        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, timeout.toMillis()));
+        return Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
     }
 }

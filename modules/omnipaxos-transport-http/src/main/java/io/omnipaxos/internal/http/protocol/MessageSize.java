@@ -40,28 +40,38 @@ public final class MessageSize {
     private MessageSize() {}
 
     public static long of(Message message) {
-        return MESSAGE + switch (message) {
-            case AcceptDecide accept -> entries(accept.entries());
-            case AcceptSync sync -> entries(sync.entries());
-            case Promise promise -> entries(promise.entries());
-            case ForwardedAppend forwarded -> entries(forwarded.commands());
-            case Decided decided -> entries(decided.entries());
-            // A stop-sign is hardly more than its configuration.
-            case SnapshotPiece piece -> (long) new StopSign(piece.snapshot().configuration(), 0).size() + piece.bytes().length;
-            case Handshake handshake -> new StopSign(handshake.configuration(), 0).size()
-                    + (long) MEMBER * (handshake.storages().size() + handshake.configuredNodes().size());
-            case AppendRefused refused -> (long) PROPOSAL * refused.ids().size();
-            case Fingerprints fingerprints -> (long) FINGERPRINT * fingerprints.fingerprints().size();
-            case SessionAges ages -> (long) SESSION_AGE * ages.ageNanos().size();
-            case Announcement announcement -> membership(announcement.profile());
-            default -> 0L;
-        };
+        return MESSAGE
+                + switch (message) {
+                    case AcceptDecide accept -> entries(accept.entries());
+                    case AcceptSync sync -> entries(sync.entries());
+                    case Promise promise -> entries(promise.entries());
+                    case ForwardedAppend forwarded -> entries(forwarded.commands());
+                    case Decided decided -> entries(decided.entries());
+                    // A stop-sign is hardly more than its configuration.
+                    case SnapshotPiece piece ->
+                        (long) new StopSign(piece.snapshot().configuration(), 0).size() + piece.bytes().length;
+                    case Handshake handshake ->
+                        new StopSign(handshake.configuration(), 0).size()
+                                + (long) MEMBER
+                                        * (handshake.storages().size()
+                                                + handshake.configuredNodes().size());
+                    case AppendRefused refused ->
+                        (long) PROPOSAL * refused.ids().size();
+                    case Fingerprints fingerprints ->
+                        (long) FINGERPRINT * fingerprints.fingerprints().size();
+                    case SessionAges ages ->
+                        (long) SESSION_AGE * ages.ageNanos().size();
+                    case Announcement announcement -> membership(announcement.profile());
+                    default -> 0L;
+                };
     }
 
     private static long membership(@Nullable NodeProfile profile) {
         MembershipReport report = profile == null ? null : profile.membership();
-        return report == null ? 0 : (long) MEMBER * report.unreached().size()
-                    + entries(List.of(new StopSign(report.configured(), 0), new StopSign(report.current(), 0)));
+        return report == null
+                ? 0
+                : (long) MEMBER * report.unreached().size()
+                        + entries(List.of(new StopSign(report.configured(), 0), new StopSign(report.current(), 0)));
     }
 
     /** A closer bound for a message in a frame, where entries have no field names. */
