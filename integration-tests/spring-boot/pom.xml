@@ -17,9 +17,6 @@
     <description>Each module compiles the tests in src/shared for one Spring Boot version and runs them with the built jars</description>
 
     <modules>
-        <module>3.5</module>
-        <module>3.5-stack</module>
-        <module>4.0</module>
         <module>4.1</module>
         <module>4.2</module>
     </modules>

@@ -11,21 +11,13 @@
 
     <artifactId>on-spring-boot-4.1</artifactId>
 
-    <description>The first release of 4.1, alone and in one cluster with 3.5</description>
+    <description>The first release of 4.1, which is the oldest supported version</description>
 
     <properties>
         <spring-boot.version>4.1.0</spring-boot.version>
     </properties>
 
     <dependencies>
-        <!-- Only orders the build: the mixed cluster starts nodes of that module. -->
-        <dependency>
-            <groupId>io.omnipaxos</groupId>
-            <artifactId>on-spring-boot-3.5</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-        </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-opentelemetry</artifactId>

@@ -43,8 +43,9 @@ class ChangedStagesTests {
         @Test
         void everyPathMatchesAFile() {
             assertThat(paths().distinct())
-                    .allSatisfy(path ->
-                            assertThat(run(ROOT, "git", "ls-files", path)).as(path).isNotEmpty());
+                    .allSatisfy(path -> assertThat(run(ROOT, "git", "ls-files", path))
+                            .as(path)
+                            .isNotEmpty());
         }
 
         @Test

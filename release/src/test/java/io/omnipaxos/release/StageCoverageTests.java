@@ -100,7 +100,7 @@ class StageCoverageTests {
                 "faults; fault-suite [gate, long]",
                 "core; omnipaxos-core [share]",
                 "first-steps; release [first-steps, long]",
-                "runtimes:more-boot; on-spring-boot-4.0 []"
+                "runtimes:spring-boot; on-spring-boot-4.1 []"
             })
     void aMissingStageIsDetected(String name, String lost) {
         List<Stage> others =

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
-import org.springframework.boot.SpringBootVersion;
 
 /** The checks of properties that depend on Spring Boot's conditions, code generation and property sources. */
 @Timeout(300)
@@ -41,10 +40,9 @@ class StartupChecksIT {
                 .contains("Starting AOT-processed", "health indicator: true");
         String refusal =
                 java(Map.of("OMNIPAXOS_MODE", "database", "MANAGEMENT_HEALTH_OMNIPAXOSSYNC_ENABLED", "true"), start);
-        assertThat(refusal).contains(FAILED, "omnipaxos.mode is DATABASE", "process-aot");
-        assertThat(refusal.contains("management.health.omnipaxos-sync.enabled"))
-                .as("whether the sync indicator is selected at build time")
-                .isEqualTo(SpringBootVersion.getVersion().startsWith("3."));
+        assertThat(refusal)
+                .contains(FAILED, "omnipaxos.mode is DATABASE", "process-aot")
+                .doesNotContain("management.health.omnipaxos-sync.enabled");
     }
 
     private void processAheadOfTime() throws Exception {

@@ -50,15 +50,14 @@ class ClusterIT {
         otlp = new OtlpReceiver();
         FileSystemUtils.deleteRecursively(directory);
         Files.createDirectories(directory);
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-        prepare(builder);
-        HttpClient client = builder.build();
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         for (int pid = 1; pid <= 3; pid++) {
             List<String> properties = new ArrayList<>(properties(pid));
             properties.addAll(AlertRules.settingsOfTheManual());
             properties.addAll(otlp.properties());
             properties.add("HOSTNAME=node-" + pid);
-            nodes.add(new Node(pid, Node.launch(module(pid), properties, log(pid)), url(pid), client));
+            nodes.add(new Node(pid, Node.launch(properties, log(pid)), url(pid), client));
         }
         eventually().atMost(Duration.ofMinutes(4)).untilAsserted(() -> {
             for (Node node : nodes) {
@@ -74,44 +73,24 @@ class ClusterIT {
         otlp.close();
     }
 
-    /** Sets up what the nodes need before they start. */
-    void prepare(HttpClient.Builder client) throws Exception {}
-
-    Path module(int pid) {
-        return Path.of(".");
-    }
-
-    String version(int pid) {
-        return System.getProperty("expected.version");
-    }
-
-    String url(int pid) {
+    private String url(int pid) {
         return "http://127.0.0.1:" + ports.get(pid - 1);
     }
 
-    String peerUrl(int pid) {
-        return url(pid);
-    }
-
-    boolean isServlet() {
-        return true;
-    }
-
-    List<String> properties(int pid) {
+    private List<String> properties(int pid) {
         return new ArrayList<>(List.of(
                 "server.address=127.0.0.1",
                 "server.port=" + ports.get(pid - 1),
                 "omnipaxos.pid=" + pid,
-                "omnipaxos.peers.1=" + peerUrl(1),
-                "omnipaxos.peers.2=" + peerUrl(2),
-                "omnipaxos.peers.3=" + peerUrl(3),
+                "omnipaxos.peers.1=" + url(1),
+                "omnipaxos.peers.2=" + url(2),
+                "omnipaxos.peers.3=" + url(3),
                 "omnipaxos.storage.directory=" + directory.resolve("node-" + pid),
                 "omnipaxos.election-tick-timeout=30",
-                "omnipaxos.dashboard.enabled=" + isServlet(),
+                "omnipaxos.dashboard.enabled=true",
                 "management.endpoints.web.exposure.include=*",
                 "management.endpoint.omnipaxos.access=unrestricted",
                 "management.endpoint.health.show-details=always",
-                "management.endpoint.health.probes.enabled=true",
                 "management.health.omnipaxos-sync.enabled=true",
                 "spring.jackson.property-naming-strategy=SNAKE_CASE",
                 "spring.jackson.default-property-inclusion=non_null"));
@@ -120,7 +99,7 @@ class ClusterIT {
     @Test
     void runsOnTheExpectedVersion() throws Exception {
         for (Node node : nodes) {
-            assertThat(node.get("/version")).startsWith(version(node.pid()));
+            assertThat(node.get("/version")).isEqualTo(System.getProperty("expected.version"));
         }
     }
 
@@ -174,10 +153,9 @@ class ClusterIT {
 
     @Test
     void actionsRejectUnknownFields() throws Exception {
-        String members = isServlet() ? "[1,2,3]" : "\"1,2,3\"";
         for (Node node : nodes) {
-            HttpResponse<String> response =
-                    node.send(node.request(ENDPOINT, "{\"action\":\"reconfigure\",\"nodes\":[1,2,3],\"misspelt\":1}"));
+            HttpResponse<String> response = node.send(
+                    node.request(ENDPOINT, "{\"action\":\"reconfigure\",\"nodes\":[1,2,3],\"misspelt\":1}"));
 
             assertThat(response.statusCode()).isEqualTo(400);
             assertThat(response.body()).contains("REFUSED", "misspelt");
@@ -232,10 +210,8 @@ class ClusterIT {
                 assertThat(rejected.statusCode()).isEqualTo(503);
                 assertThat(rejected.headers().firstValue("Retry-After")).isPresent();
                 assertThat(JsonPath.<String>read(rejected.body(), "instance")).isEqualTo("/token");
-                if (isServlet()) {
-                    assertThat(follower.get("/forwarded")).isEqualTo(leader.get("/token"));
-                    assertThat(follower.get("/omnipaxos-dashboard/state")).contains("\"isLeader\":false");
-                }
+                assertThat(follower.get("/forwarded")).isEqualTo(leader.get("/token"));
+                assertThat(follower.get("/omnipaxos-dashboard/state")).contains("\"isLeader\":false");
             }
         });
     }

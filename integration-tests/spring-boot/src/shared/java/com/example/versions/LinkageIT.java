@@ -6,10 +6,8 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.asm.ClassReader;
@@ -27,7 +23,6 @@ import org.springframework.asm.Handle;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.Type;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -37,8 +32,6 @@ import org.springframework.util.ClassUtils;
 class LinkageIT {
 
     private static final ClassLoader LOADER = LinkageIT.class.getClassLoader();
-    private static final Pattern BOOT_CLASS = Pattern.compile("org\\.springframework\\.boot\\.[a-z.]*[A-Z]\\w+");
-    private static final boolean BOOT_3 = SpringBootVersion.getVersion().startsWith("3.");
     private static final Map<String, String> POOLS = Map.of(
             "Hikari", "com.zaxxer.hikari.HikariDataSource",
             "Tomcat", "org.apache.tomcat.jdbc.pool.DataSource",
@@ -58,11 +51,7 @@ class LinkageIT {
             try (JarFile file = new JarFile(jar)) {
                 for (JarEntry entry : Collections.list(file.entries())) {
                     if (isChecked(entry.getName())) {
-                        byte[] bytes = file.getInputStream(entry).readAllBytes();
-                        check(new ClassReader(bytes));
-                        if (BOOT_3) {
-                            checkNamesInStrings(entry.getName(), bytes);
-                        }
+                        check(new ClassReader(file.getInputStream(entry)));
                     }
                 }
             }
@@ -72,14 +61,10 @@ class LinkageIT {
     }
 
     private static boolean isChecked(String file) {
-        boolean onlyForBoot4 = file.matches(".*/OmniPaxos(Sync)?Health(Indicator|AutoConfiguration)\\.class");
-        return file.endsWith(".class")
-                && !file.contains("/core5/")
-                && !(BOOT_3 && onlyForBoot4)
-                && !needsAbsentPool(file);
+        return file.endsWith(".class") && !file.contains("/core5/") && !needsAbsentPool(file);
     }
 
-    /** A pool is not added for this test, because Spring Boot 3 would then configure a data source in all others. */
+    /** The pools are optional, and not on the class path of these tests. */
     private static boolean needsAbsentPool(String file) {
         return POOLS.entrySet().stream()
                 .anyMatch(pool -> file.matches(".*/(DirectSource|ExhaustedPools)\\$" + pool.getKey() + "\\.class")
@@ -94,9 +79,6 @@ class LinkageIT {
                 if (Modifier.isAbstract(method.getModifiers()) && !Modifier.isAbstract(type.getModifiers())) {
                     problems.add(name + " does not implement " + method);
                 }
-                if (BOOT_3) {
-                    checkOptionalParameters(method);
-                }
             }
             reader.accept(
                     new ClassVisitor(Opcodes.ASM9) {
@@ -109,35 +91,6 @@ class LinkageIT {
                     ClassReader.SKIP_DEBUG);
         } catch (IllegalArgumentException | LinkageError missing) {
             problems.add(name + ": " + missing);
-        }
-    }
-
-    /** A string that names a missing class of Spring Boot fails silently, unless the former name is there too. */
-    private void checkNamesInStrings(String file, byte[] bytes) {
-        List<String> names = BOOT_CLASS
-                .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
-                .results()
-                .map(MatchResult::group)
-                .toList();
-        List<String> present = names.stream()
-                .filter(name -> LOADER.getResource(name.replace('.', '/') + ".class") != null)
-                .map(ClassUtils::getShortName)
-                .toList();
-        names.stream()
-                .filter(name -> present.stream().noneMatch(name::endsWith))
-                .forEach(name -> problems.add(file + " names " + name));
-    }
-
-    /** The actuator of Spring Boot 3 does not see type annotations, such as those of JSpecify. */
-    private void checkOptionalParameters(Method method) {
-        if (Arrays.toString(method.getAnnotations()).contains("actuate.endpoint.annotation")) {
-            Stream.of(method.getParameters())
-                    .filter(parameter -> Arrays.toString(
-                                    parameter.getAnnotatedType().getAnnotations())
-                            .contains("Nullable"))
-                    .filter(parameter ->
-                            !Arrays.toString(parameter.getAnnotations()).contains("Nullable"))
-                    .forEach(parameter -> problems.add(method + " needs Spring's @Nullable on " + parameter.getName()));
         }
     }
 

@@ -20,20 +20,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
-import org.springframework.http.HttpHeaders;
 
 /** One process of {@link LedgerApplication}, and an HTTP client for it. */
 record Node(int pid, Process process, String url, HttpClient client) {
 
-    static final String PASSWORD = "for-tests-only";
-
     private static final Set<Integer> TAKEN_PORTS = new TreeSet<>();
 
-    /** Starts the application with the class path of a module. */
-    static Process launch(Path module, List<String> properties, Path log) throws IOException {
-        String classPath = module.resolve("target/test-classes")
-                + File.pathSeparator
-                + Files.readString(module.resolve("target/classpath.txt"));
+    /** Starts the application with the class path of this module. */
+    static Process launch(List<String> properties, Path log) throws IOException {
+        String classPath =
+                "target/test-classes" + File.pathSeparator + Files.readString(Path.of("target/classpath.txt"));
         List<String> command = new ArrayList<>(List.of(
                 tool("java"),
                 "-Xmx256m",
@@ -51,7 +47,7 @@ record Node(int pid, Process process, String url, HttpClient client) {
         return process;
     }
 
-    static String tool(String name) {
+    private static String tool(String name) {
         return Path.of(System.getProperty("java.home"), "bin", name).toString();
     }
 
@@ -85,9 +81,7 @@ record Node(int pid, Process process, String url, HttpClient client) {
     }
 
     HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(url + path))
-                .timeout(Duration.ofSeconds(60))
-                .header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("user", PASSWORD, null));
+        return HttpRequest.newBuilder(URI.create(url + path)).timeout(Duration.ofSeconds(60));
     }
 
     HttpRequest.Builder request(String path, String json) {

@@ -1,7 +1,6 @@
 package io.omnipaxos.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnipaxos.transactions.Trial.Violation;
 import java.sql.SQLException;

@@ -13,9 +13,9 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
     }
 
     static void check(String version) {
-        if (!version.startsWith("3.5.") && !version.startsWith("4.")) {
+        if (!version.startsWith("4.") || version.startsWith("4.0.")) {
             throw new IllegalStateException(
-                    "OmniPaxos supports Spring Boot 3.5 and 4.x, but this application uses " + version + ".");
+                    "OmniPaxos requires Spring Boot 4.1 or a later 4.x, but this application uses " + version + ".");
         }
     }
 }

@@ -15,7 +15,6 @@ import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.info.BuildProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** Finds the name and the application version of this node. */
@@ -31,7 +30,11 @@ final class LocalNode {
         String configured = settings.properties().nodeName();
         String name = StringUtils.hasText(configured)
                 ? configured.strip()
-                : defaultName(hostName(), settings.properties().transport().port(), hasWebServer(context), environment);
+                : defaultName(
+                        hostName(),
+                        settings.properties().transport().port(),
+                        DeploymentChecks.hasWebServer(context),
+                        environment);
         BuildProperties build = context.getBeanProvider(BuildProperties.class).getIfUnique();
         return new NodeDirectory(settings.pid(), name, version(build, environment), context.getStartupDate());
     }
@@ -48,12 +51,6 @@ final class LocalNode {
         return peerPort != null && peerPort > 0
                 ? host + ":" + peerPort
                 : host + "#" + ProcessHandle.current().pid();
-    }
-
-    /** The interface has different packages in Spring Boot 3 and 4. */
-    private static boolean hasWebServer(ApplicationContext context) {
-        return ClassUtils.getAllInterfacesAsSet(context).stream()
-                .anyMatch(type -> type.getSimpleName().endsWith("WebServerApplicationContext"));
     }
 
     /** Spring Boot sets the property from the manifest unless the application does. */

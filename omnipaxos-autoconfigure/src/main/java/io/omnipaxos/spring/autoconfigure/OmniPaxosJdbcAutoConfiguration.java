@@ -17,10 +17,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** Auto-configuration for fencing tokens in SQL. */
 @AutoConfiguration(
         after = OmniPaxosAutoConfiguration.class,
-        afterName = {
-            "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
-            "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
-        })
+        afterName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
 @ConditionalOnClass(JdbcClient.class)
 @ConditionalOnSingleCandidate(DataSource.class)
 @ConditionalOnBean(Leadership.class)

@@ -23,10 +23,7 @@ import org.springframework.context.annotation.Lazy;
 /** Auto-configuration for the meters of the node. Never lazy: nobody asks for them but the registry. */
 @AutoConfiguration(
         after = OmniPaxosAutoConfiguration.class,
-        afterName = {
-            "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
-            "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration"
-        })
+        afterName = "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration")
 @ConditionalOnClass(MeterRegistry.class)
 @ConditionalOnSingleCandidate(MeterRegistry.class)
 @ConditionalOnBean(RestartableNode.class)

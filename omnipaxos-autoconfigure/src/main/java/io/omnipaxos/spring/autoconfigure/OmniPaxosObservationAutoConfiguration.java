@@ -21,10 +21,7 @@ import org.springframework.util.function.SingletonSupplier;
 /** Auto-configuration for the observations of the node, and through them for their timers and traces. */
 @AutoConfiguration(
         after = OmniPaxosAutoConfiguration.class,
-        afterName = {
-            "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration",
-            "org.springframework.boot.actuate.autoconfigure.observation.ObservationAutoConfiguration"
-        })
+        afterName = "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration")
 @ConditionalOnClass(ObservationRegistry.class)
 @ConditionalOnBean(ObservationRegistry.class)
 public final class OmniPaxosObservationAutoConfiguration {

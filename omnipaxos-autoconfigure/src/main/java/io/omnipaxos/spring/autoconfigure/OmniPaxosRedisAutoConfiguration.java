@@ -26,10 +26,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 /** Auto-configuration for what needs Spring Data Redis. Connects to nothing that is not asked for. */
 @AutoConfiguration(
         after = OmniPaxosAutoConfiguration.class,
-        afterName = {
-            "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
-            "org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration"
-        })
+        afterName = "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration")
 @ConditionalOnClass(RedisConnectionFactory.class)
 @ConditionalOnSingleCandidate(RedisConnectionFactory.class)
 @ConditionalOnBean({Leadership.class, OmniPaxosConfig.class})

@@ -17,10 +17,7 @@ import org.springframework.data.redis.connection.RedisConnectionFactory;
 /** Auto-configuration for the storage in Redis, ahead of the one for all other storages. */
 @AutoConfiguration(
         before = OmniPaxosAutoConfiguration.class,
-        afterName = {
-            "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration",
-            "org.springframework.boot.autoconfigure.data.redis.RedisAutoConfiguration"
-        })
+        afterName = "org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration")
 @Conditional({
     PropertyCondition.Enabled.class,
     PropertyCondition.EmbeddedMode.class,

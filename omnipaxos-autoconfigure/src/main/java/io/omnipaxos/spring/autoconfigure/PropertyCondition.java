@@ -113,12 +113,6 @@ abstract class PropertyCondition<T> extends SpringBootCondition {
         }
     }
 
-    static final class SyncIndicatorIsEnabled extends PropertyCondition<Boolean> {
-        SyncIndicatorIsEnabled() {
-            super(SYNC_INDICATOR, Boolean.class, value -> value != null && value);
-        }
-    }
-
     static final class SyncIndicatorMayBeEnabled extends PropertyCondition<String> {
         SyncIndicatorMayBeEnabled() {
             super(SYNC_INDICATOR, String.class, value -> "true".equalsIgnoreCase(value) || isAheadOfTime());

@@ -2,7 +2,6 @@ package io.omnipaxos.internal.actions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.PrivilegedExceptionAction;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
 
@@ -38,9 +39,9 @@ class ComponentHealthTests {
     }
 
     private static String statusAfter(int failures) {
-        HealthReport report = new HealthReport().up();
+        Health.Builder report = Health.up();
         new ComponentHealth(() -> List.of(new ComponentProblem("bean", failures))).check(report);
-        return report.status();
+        return report.build().getStatus().getCode();
     }
 
     @LeaderLifecycle

@@ -12,15 +12,15 @@ import org.springframework.boot.SpringApplication;
 class SpringBootVersionCheckTests {
 
     @ParameterizedTest
-    @ValueSource(strings = {"2.7.18", "3.4.13", "5.0.0-M1"})
+    @ValueSource(strings = {"2.7.18", "3.5.16", "4.0.10", "5.0.0-M1"})
     void namesTheSupportedVersions(String version) {
         assertThatIllegalStateException()
                 .isThrownBy(() -> SpringBootVersionCheck.check(version))
-                .withMessageContainingAll("3.5 and 4.x", version);
+                .withMessageContainingAll("4.1 or a later 4.x", version);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.5.0", "4.0.0", "4.3.0-SNAPSHOT"})
+    @ValueSource(strings = {"4.1.0", "4.10.0", "4.3.0-SNAPSHOT"})
     void acceptsSupportedVersions(String version) {
         assertThatNoException().isThrownBy(() -> SpringBootVersionCheck.check(version));
     }

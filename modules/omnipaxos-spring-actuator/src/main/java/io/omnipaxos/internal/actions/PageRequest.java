@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.actions;
 
-import io.omnipaxos.internal.json.Json;
 import io.omnipaxos.spring.actuate.ActionDescription;
 import java.security.Principal;
 import java.util.HashMap;
@@ -18,6 +17,7 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A request of the live view for an action, in Spring MVC and WebFlux alike. It is refused if it comes from another site, even if the
@@ -43,8 +43,6 @@ public record PageRequest(HttpHeaders headers, @Nullable Principal user, boolean
                     + ActionRoute.OPT_IN;
 
     /** Not the application's mapper, because the page relies on the names of the fields. */
-    private static final Json JSON = Json.plain();
-
     private static final AsyncTaskExecutor EXECUTOR = new SimpleAsyncTaskExecutor("omnipaxos-dashboard-");
 
     /**
@@ -98,6 +96,6 @@ public record PageRequest(HttpHeaders headers, @Nullable Principal user, boolean
                 .cacheControl(CacheControl.noStore())
                 .header("X-Content-Type-Options", "nosniff")
                 .contentType(MediaType.APPLICATION_JSON)
-                .body(JSON.write(Objects.requireNonNull(answer.getBody())));
+                .body(JsonMapper.shared().writeValueAsBytes(Objects.requireNonNull(answer.getBody())));
     }
 }

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.actuate;
 
-import io.omnipaxos.internal.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +22,7 @@ import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Lets an action have lists as the endpoint shows them, {@code "nodes":[1,2,4]}. Spring Boot takes only text for the
@@ -72,11 +72,11 @@ public final class ActionBodyAdvice extends RequestBodyAdviceAdapter {
     }
 
     private static byte[] withText(byte[] body) {
-        Json.Mapping<Map<String, @Nullable Object>> json = Json.plain().mapping(Map.class);
         try {
-            Map<String, @Nullable Object> action = json.reader().apply(body);
+            Map<String, @Nullable Object> action =
+                    JsonMapper.shared().readerForMapOf(Object.class).readValue(body);
             action.replaceAll((name, value) -> withText(value));
-            return json.writer().apply(action);
+            return JsonMapper.shared().writeValueAsBytes(action);
         } catch (RuntimeException noJsonObject) {
             // Spring reports it.
             return body;

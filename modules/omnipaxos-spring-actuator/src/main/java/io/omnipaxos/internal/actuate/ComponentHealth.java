@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.springframework.boot.health.contributor.Health;
 
 /** Adds the leader-only components, tasks and callbacks with a problem. The status is down while restarting a component does not help. */
 record ComponentHealth(Supplier<List<ComponentProblem>> problems) {
 
     private static final int TOLERATED_FAILURES = 2;
 
-    void check(HealthReport report) {
+    void check(Health.Builder report) {
         List<ComponentProblem> all = problems.get();
         all.stream()
                 .collect(Collectors.groupingBy(

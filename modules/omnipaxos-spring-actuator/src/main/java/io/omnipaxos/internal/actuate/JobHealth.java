@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.health.contributor.Health;
 
 /** Adds the jobs that do not run, and unfinished run-once work. It leaves the status alone, because a late job must not restart its node. */
 final class JobHealth {
@@ -20,14 +21,14 @@ final class JobHealth {
         this.jobs = jobs == null ? null : new JobScan(jobs);
     }
 
-    void check(HealthReport report) {
+    void check(Health.Builder report) {
         if (jobs != null) {
             list(report, "jobProblems", jobs.describeProblems());
         }
         list(report, "unfinishedRunOnce", unfinishedRunOnce.get());
     }
 
-    private static void list(HealthReport report, String detail, List<String> all) {
+    private static void list(Health.Builder report, String detail, List<String> all) {
         List<String> problems = new ArrayList<>(all);
         if (problems.size() > LISTED_PROBLEMS) {
             List<String> rest = problems.subList(LISTED_PROBLEMS, problems.size());

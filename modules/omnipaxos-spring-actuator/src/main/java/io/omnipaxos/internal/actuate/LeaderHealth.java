@@ -6,8 +6,9 @@ import io.omnipaxos.node.NodeStatus;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.springframework.boot.health.contributor.Health;
 
-/** The rules of {@link OmniPaxosHealthIndicator}, independent of the Spring Boot version. */
+/** The rules of {@link OmniPaxosHealthIndicator}. */
 final class LeaderHealth {
 
     private static final String REASON = "reason";
@@ -31,7 +32,7 @@ final class LeaderHealth {
         this.singleNodeConfirmed = singleNodeConfirmed;
     }
 
-    void check(HealthReport report) {
+    void check(Health.Builder report) {
         // Before the status: a node that becomes a member in this moment was not removed.
         Optional<String> doing = joining.get();
         status.get()
@@ -39,7 +40,7 @@ final class LeaderHealth {
                         present -> describe(report, present, doing), () -> describeBeforeTheStart(report, doing));
     }
 
-    private void describeBeforeTheStart(HealthReport report, Optional<String> joins) {
+    private void describeBeforeTheStart(Health.Builder report, Optional<String> joins) {
         Optional<String> failure = notStarted.get();
         if (failure.isPresent()) {
             report.down().withDetail(REASON, failure.get());
@@ -50,7 +51,7 @@ final class LeaderHealth {
                 () -> report.unknown().withDetail(REASON, "the node has not started yet"));
     }
 
-    private void describe(HealthReport report, NodeStatus node, Optional<String> joins) {
+    private void describe(Health.Builder report, NodeStatus node, Optional<String> joins) {
         report.withDetail("pid", node.pid());
         switch (node.state()) {
             case NEW -> report.unknown().withDetail(REASON, "the node has not started yet");
@@ -60,7 +61,7 @@ final class LeaderHealth {
         }
     }
 
-    private void describeRunning(HealthReport report, NodeStatus node, Optional<String> joins) {
+    private void describeRunning(Health.Builder report, NodeStatus node, Optional<String> joins) {
         ClusterConfiguration configuration = node.configuration();
         if (configuration.contains(node.pid())) {
             if (node.withoutVote() != null) {
@@ -88,7 +89,7 @@ final class LeaderHealth {
         report.outOfService().withDetail(REASON, reason);
     }
 
-    private void describeLeader(HealthReport report, NodeStatus node) {
+    private void describeLeader(Health.Builder report, NodeStatus node) {
         Leader leader = node.leader();
         if (leader != null) {
             String reason = leader.pid() == node.pid() ? "this node leads" : "node " + leader.pid() + " leads";

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -30,13 +31,11 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
-import org.springframework.lang.Nullable;
 
 /**
  * Shows the node as it sees itself and its peers; where access is unrestricted, also changes who leads and who the
  * members are.
  */
-@SuppressWarnings("deprecation") // Spring Boot 3 recognizes optional parameters only by Spring's own @Nullable.
 @Endpoint(id = "omnipaxos", defaultAccess = Access.READ_ONLY)
 public final class OmniPaxosEndpoint {
 

@@ -44,11 +44,9 @@ public final class OmniPaxosHealthIndicator extends AbstractHealthIndicator {
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        HealthReport report = new HealthReport();
-        health.check(report);
-        coordination.check(report);
-        components.check(report);
-        jobs.check(report);
-        builder.status(report.status()).withDetails(report.details());
+        health.check(builder);
+        coordination.check(builder);
+        components.check(builder);
+        jobs.check(builder);
     }
 }

@@ -19,8 +19,6 @@ public final class OmniPaxosSyncHealthIndicator extends AbstractHealthIndicator 
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        HealthReport report = new HealthReport();
-        health.check(report);
-        builder.status(report.status()).withDetails(report.details());
+        health.check(builder);
     }
 }

@@ -3,8 +3,9 @@ package io.omnipaxos.internal.actuate;
 import io.omnipaxos.internal.node.RestartableNode;
 import io.omnipaxos.internal.prose.PeerErrors;
 import io.omnipaxos.node.NodeStatus;
+import org.springframework.boot.health.contributor.Health;
 
-/** The rules of {@link OmniPaxosSyncHealthIndicator}, independent of the Spring Boot version. */
+/** The rules of {@link OmniPaxosSyncHealthIndicator}. */
 final class SyncHealth {
 
     private static final String REASON = "reason";
@@ -16,7 +17,7 @@ final class SyncHealth {
         this.node = node;
     }
 
-    void check(HealthReport report) {
+    void check(Health.Builder report) {
         NodeStatus status = node.status().orElse(null);
         String failure = status == null ? node.failure().orElse(null) : status.failure();
         if (failure != null) {

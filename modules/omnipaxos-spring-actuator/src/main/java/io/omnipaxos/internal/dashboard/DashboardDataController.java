@@ -2,7 +2,6 @@ package io.omnipaxos.internal.dashboard;
 
 import io.omnipaxos.internal.actions.PageRequest;
 import io.omnipaxos.internal.actuate.MadeByConfiguration;
-import io.omnipaxos.internal.json.Json;
 import io.omnipaxos.internal.overview.PageDetails;
 import io.omnipaxos.internal.overview.Reply;
 import java.security.Principal;
@@ -27,6 +26,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Serves the endpoint's reads below the path of the live view, so that the page needs neither the actuator nor access to the management
@@ -43,9 +43,8 @@ public abstract class DashboardDataController {
                     + "|rerun-unfinished|dismiss-unfinished|standby|resume-node";
 
     /** Not the application's mapper, because the page relies on the names of the fields. */
-    private static final Json JSON = Json.plain();
-
     private final BiFunction<String, Map<String, String>, Reply> sections;
+
     private final @Nullable PageActions actions;
     private final PageDetails details;
     private final AsyncTaskExecutor executor = new SimpleAsyncTaskExecutor("omnipaxos-dashboard-");
@@ -111,7 +110,7 @@ public abstract class DashboardDataController {
         Map<String, @Nullable Object> route = new HashMap<>();
         route.put("direct", actions != null && actions.isDirect());
         route.put("endpoint", actions == null ? null : actions.endpointUrl());
-        return json(HttpStatus.OK.value(), JSON.write(route));
+        return json(HttpStatus.OK.value(), JsonMapper.shared().writeValueAsBytes(route));
     }
 
     @PostMapping(path = "/actions/{action:" + ACTIONS + "}", headers = PageRequest.SCRIPT_HEADER)

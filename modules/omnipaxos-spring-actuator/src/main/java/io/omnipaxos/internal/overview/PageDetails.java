@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.overview;
 
-import io.omnipaxos.internal.json.Json;
 import io.omnipaxos.internal.keys.KeyNames;
 import java.security.Principal;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Decides who sees keys and the messages of exceptions in the live view. Both can contain personal data and credentials. */
 public final class PageDetails {
@@ -20,8 +20,7 @@ public final class PageDetails {
     private static final Set<String> SECTIONS_WITHOUT_KEYS =
             Set.of("overview", "jobs", "job", "unfinished", "names", "run-once");
     private static final Pattern EXCEPTION = Pattern.compile("[\\w.$]*(Exception|Error)\\b");
-    private static final Json JSON = Json.plain();
-    private static final Json.Mapping<Object> TREE = JSON.mapping(Object.class);
+    private static final JsonMapper JSON = JsonMapper.shared();
 
     private final boolean always;
 
@@ -45,8 +44,8 @@ public final class PageDetails {
 
     /** Writes a response as JSON, without what the user may not see. */
     public byte[] write(Object body, @Nullable Principal user) {
-        byte[] json = JSON.write(body);
-        return areShownTo(user) ? json : JSON.write(hide("", TREE.reader().apply(json)));
+        byte[] json = JSON.writeValueAsBytes(body);
+        return areShownTo(user) ? json : JSON.writeValueAsBytes(hide("", JSON.readValue(json, Object.class)));
     }
 
     private static Object hide(String field, Object value) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.CollectionUtils;
 
 /** Updates the initialized collections of a Hibernate session, once {@link LoadedEntities} has read their owners in a fresh one. */
-@SuppressWarnings({"deprecation", "removal"}) // These methods exist in Hibernate 6 and 7.
+@SuppressWarnings("removal") // Only the types of a persister can compare and copy elements as a flush does.
 final class LoadedCollections {
 
     private final SessionImplementor session;

@@ -27,7 +27,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * changed only in the session stays, and anything else is refused. A refresh would drop the session's changes, and replace collections
  * to which the caller has references. Loaded only with Hibernate.
  */
-@SuppressWarnings({"deprecation", "removal"}) // These methods exist in Hibernate 6 and 7.
 final class LoadedEntities {
 
     private static final int BATCH = 256;
@@ -114,6 +113,7 @@ final class LoadedEntities {
         collections.update();
     }
 
+    @SuppressWarnings("removal") // findMultiple takes no entity name, and one class can be mapped to several tables.
     private void update(EntityPersister type, List<Map.Entry<Object, EntityEntry>> entities) {
         List<?> rows = fresh.byMultipleIds(type.getEntityName())
                 .withBatchSize(BATCH)

@@ -19,7 +19,6 @@ enum Raised {
             "org.springframework.boot.context.event.SpringApplicationEvent",
             "org.springframework.boot.availability.AvailabilityChangeEvent",
             "org.springframework.boot.web.server.context.WebServerInitializedEvent",
-            "org.springframework.boot.web.context.WebServerInitializedEvent",
             "io.omnipaxos.spring.LeaderElectedEvent",
             "io.omnipaxos.spring.LeaderRevokedEvent",
             "io.omnipaxos.spring.LeaderChangedEvent",

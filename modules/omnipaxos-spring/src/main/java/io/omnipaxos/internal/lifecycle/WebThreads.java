@@ -7,7 +7,7 @@ import org.springframework.context.ApplicationContext;
 /** The thread pool of a servlet container, which waiting requests must not exhaust. */
 public final class WebThreads {
 
-    /** By name, because the servers are optional, and Spring Boot 3 and 4 have their adapters in different packages. */
+    /** By name, because the servers are optional. */
     private static final List<String> POOL_SIZE_GETTERS = List.of(
             "getWebServer.getTomcat.getConnector.getProtocolHandler.getExecutor.getMaximumPoolSize",
             "getWebServer.getTomcat.getConnector.getProtocolHandler.getExecutor.getMaxThreads",

@@ -21,8 +21,8 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * Adds a task decorator around the one that an executor already has. A {@code TaskDecorator} bean would disable the
- * application's own on Spring Boot 3.5, and would miss the executors that the application defines.
+ * Adds a task decorator around the one that an executor already has. A {@code TaskDecorator} bean would miss
+ * the executors that the application defines.
  */
 final class ExecutorPropagation {
 

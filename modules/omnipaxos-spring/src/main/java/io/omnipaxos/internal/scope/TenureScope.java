@@ -180,12 +180,6 @@ public final class TenureScope implements Scope, DisposableBean {
         (beans != null ? beans : beans(name)).register(name, callback);
     }
 
-    /** Has no default in Spring Framework 6. */
-    @Override
-    public @Nullable Object resolveContextualObject(String key) {
-        return null;
-    }
-
     @Override
     public @Nullable String getConversationId() {
         CalledBack callback = calledBack.get();

@@ -1,7 +1,6 @@
 package io.omnipaxos.internal.web;
 
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +9,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
-import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.method.ControllerAdviceBean;
 
@@ -27,20 +24,7 @@ public final class ApplicationHandlers {
     private final Supplier<List<ControllerAdviceBean>> advices;
 
     public ApplicationHandlers(ListableBeanFactory beanFactory) {
-        this.advices = SingletonSupplier.of(() -> findAdvices(beanFactory));
-    }
-
-    /** {@code ControllerAdviceBean.findAnnotatedBeans} has different signatures in Spring Framework 6 and 7. */
-    private static List<ControllerAdviceBean> findAdvices(ListableBeanFactory beanFactory) {
-        List<ControllerAdviceBean> found = new ArrayList<>();
-        for (String name :
-                BeanFactoryUtils.beanNamesForAnnotationIncludingAncestors(beanFactory, ControllerAdvice.class)) {
-            ControllerAdvice advice = beanFactory.findAnnotationOnBean(name, ControllerAdvice.class);
-            if (advice != null) {
-                found.add(new ControllerAdviceBean(name, beanFactory, advice));
-            }
-        }
-        return found;
+        this.advices = SingletonSupplier.of(() -> ControllerAdviceBean.findAnnotatedBeans(beanFactory));
     }
 
     /**

@@ -29,7 +29,7 @@ public final class ProblemAnswer {
             throws IOException {
         response.setStatus(status.value());
         response.setContentType(MediaType.APPLICATION_PROBLEM_JSON_VALUE);
-        response.setCharacterEncoding(StandardCharsets.UTF_8.name());
+        response.setCharacterEncoding(StandardCharsets.UTF_8);
         response.getOutputStream().write(ProblemBody.of(status, detail, request.getRequestURI(), more));
     }
 }

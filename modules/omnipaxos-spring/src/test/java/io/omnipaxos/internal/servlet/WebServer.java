@@ -1,13 +1,7 @@
 package io.omnipaxos.internal.servlet;
 
 import io.omnipaxos.http.Certificates;
-import io.undertow.Undertow;
-import io.undertow.server.handlers.GracefulShutdownHandler;
-import io.undertow.servlet.Servlets;
-import io.undertow.servlet.api.DeploymentManager;
-import io.undertow.servlet.util.ImmediateInstanceFactory;
 import jakarta.servlet.Servlet;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.function.IntSupplier;
 import org.apache.catalina.Context;
@@ -23,8 +17,6 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.handler.StatisticsHandler;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
-import org.xnio.Options;
-import org.xnio.SslClientAuthMode;
 
 /** The web servers of Spring Boot, with {@link #THREADS} request threads. With certificates, they require one of the client. */
 enum WebServer {
@@ -88,39 +80,6 @@ enum WebServer {
             jetty.setHandler(statistics);
             jetty.start();
             return new Running(connector.getLocalPort(), statistics::getRequestsActive, jetty::stop);
-        }
-    },
-    UNDERTOW {
-        @Override
-        Running start(Servlet servlet, Certificates tls, Path directory) throws Exception {
-            DeploymentManager deployment = Servlets.newContainer()
-                    .addDeployment(Servlets.deployment()
-                            .setClassLoader(getClass().getClassLoader())
-                            .setContextPath("/")
-                            .setDeploymentName("application")
-                            .addServlet(Servlets.servlet(
-                                            "application", Servlet.class, new ImmediateInstanceFactory<>(servlet))
-                                    .addMapping("/*")));
-            deployment.deploy();
-            GracefulShutdownHandler graceful = new GracefulShutdownHandler(deployment.start());
-            Undertow.Builder builder =
-                    Undertow.builder().setIoThreads(1).setWorkerThreads(THREADS).setHandler(graceful);
-            Undertow undertow = (tls == null
-                            ? builder.addHttpListener(0, "127.0.0.1")
-                            : builder.addHttpsListener(0, "127.0.0.1", tls.context(NAME, NAME))
-                                    .setSocketOption(Options.SSL_CLIENT_AUTH_MODE, SslClientAuthMode.REQUIRED))
-                    .build();
-            undertow.start();
-            IntSupplier awaited = () -> {
-                graceful.shutdown();
-                int[] left = {1};
-                graceful.addShutdownListener(done -> left[0] = 0);
-                return left[0];
-            };
-            return new Running(
-                    ((InetSocketAddress) undertow.getListenerInfo().get(0).getAddress()).getPort(),
-                    awaited,
-                    undertow::stop);
         }
     };
 

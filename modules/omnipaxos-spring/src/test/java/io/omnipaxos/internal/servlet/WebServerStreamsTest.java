@@ -183,8 +183,6 @@ class WebServerStreamsTest {
 
         holdAllRequestThreads(Proof.SECRET);
 
-        // Undertow reads frames on its I/O thread, so only a new connection needs a request thread there.
-        relays.forEach(Relay::resetConnections);
         await().atMost(PATIENCE).until(() -> {
             pair.sendHeartbeats();
             return String.valueOf(pair.node(1).connections().get(2L).error()).startsWith("timed out");

@@ -1,5 +1,0 @@
-package com.example.versions;
-
-import org.springframework.data.jpa.repository.JpaRepository;
-
-interface Invoices extends JpaRepository<Invoice, Long> {}
