@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Leader-only listeners and components in a process in which Spring generates no class. Only Kafka has a broker. */
 @Tag("long")
-@EnabledForJreRange(minVersion = 25, disabledReason = "Spring Boot requires it in native mode")
 @Timeout(300)
 class NativeModeTests {
 

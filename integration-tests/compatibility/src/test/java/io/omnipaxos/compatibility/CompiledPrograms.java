@@ -74,7 +74,7 @@ record CompiledPrograms(Path classes, List<String> classNames) {
 
     private static void compileJava(Library library, Path classes, Path target, List<String> sources) {
         List<String> arguments =
-                new ArrayList<>(List.of("--release=17", "-encoding", "UTF-8", "-parameters", "-proc:none"));
+                new ArrayList<>(List.of("--release=25", "-encoding", "UTF-8", "-parameters", "-proc:none"));
         // The manifests of some dependencies name absent jars.
         arguments.addAll(List.of("-Xlint:" + System.getProperty("javac.lint", "all") + ",-path", "-Werror"));
         arguments.addAll(List.of("-d", target.toString(), "-cp", library.classPath(List.of(classes))));
@@ -90,7 +90,7 @@ record CompiledPrograms(Path classes, List<String> classNames) {
         List<String> command = ChildProcess.java();
         command.addAll(List.of("-Xmx512m", "-cp", System.getProperty("java.class.path")));
         command.add("org.jetbrains.kotlin.cli.jvm.K2JVMCompiler");
-        command.addAll(List.of("-no-stdlib", "-jvm-target", "17", "-java-parameters"));
+        command.addAll(List.of("-no-stdlib", "-jvm-target", "25", "-java-parameters"));
         command.addAll(List.of("-d", classes.toString(), "-cp", release.classPath(List.of())));
         command.addAll(List.of(sources.toString(), SUPPORT.toString()));
         Path log = classes.resolve("kotlinc.log");

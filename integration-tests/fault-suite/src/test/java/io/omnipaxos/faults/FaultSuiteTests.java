@@ -109,7 +109,6 @@ class FaultSuiteTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"postgresql", "mariadb"})
-    @EnabledForJreRange(min = JRE.JAVA_21)
     @Execution(ExecutionMode.SAME_THREAD)
     void virtualThreadsKeepTheirWorkThroughInterrupts(String target) throws IOException {
         assumeTrue(

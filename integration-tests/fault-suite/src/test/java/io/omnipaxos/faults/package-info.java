@@ -17,8 +17,7 @@
  *       or hung jobs, and only the cron jobs. {@code keys=true} adds the other jobs and the keys.
  *       It also applies to {@code work=defaults}.
  *   <li>{@code application-port=true}: embedded peers use the port of Tomcat instead of a dedicated one.
- *   <li>{@code virtual-threads=true}: sets {@code spring.threads.virtual.enabled} on the nodes. Before Java 21, they
- *       get the same scheduler with platform threads.
+ *   <li>{@code virtual-threads=true}: sets {@code spring.threads.virtual.enabled} on the nodes.
  *   <li>{@code java-home}: the JDK of the nodes.
  *   <li>{@code directory}: where each run keeps its files, by default {@code target/runs}.
  * </ul>

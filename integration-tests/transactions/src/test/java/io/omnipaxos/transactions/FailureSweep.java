@@ -34,9 +34,6 @@ final class FailureSweep implements AutoCloseable {
     }
 
     static void verify(Stack stack, Database database) throws SQLException {
-        assumeTrue(
-                stack.threads() == Stack.Threads.PLATFORM || Runtime.version().feature() >= 21,
-                "Virtual threads need Java 21");
         try (FailureSweep sweep = new FailureSweep(stack, database)) {
             sweep.verify();
         }

@@ -222,7 +222,6 @@ class PostgresTransactionTests {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void aSuspendedTransactionCanConnectWithinOneThatHasNot() throws Exception {
         start(Access.DELAYED_JPA, Pool.HIKARI);
         DATABASE.server().execute("insert into app.booking values (" + id + ")");
@@ -426,7 +425,6 @@ class PostgresTransactionTests {
 
     @ParameterizedTest
     @EnumSource(names = {"JPA", "DELAYED_JPA", "DELAYED_JPA_WITH_ROUTING"})
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void anInterruptOfAVirtualThreadEndsAnUnfencedStatement(Access access) throws SQLException {
         start(access, Pool.HIKARI);
         String waiting = "select pid from pg_stat_activity where wait_event_type = 'Lock'";

@@ -29,7 +29,6 @@ class JmxActionLogTests {
     private final MBeanServer server = MBeanServerFactory.newMBeanServer();
 
     @Test
-    @SuppressWarnings("removal")
     void logsAnActionWithTheUserOfItsConnection(CapturedOutput output) throws Exception {
         Subject alice = new Subject(true, Set.of(new JMXPrincipal("alice")), Set.of(), Set.of());
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
@@ -43,7 +42,7 @@ class JmxActionLogTests {
                         "--management.endpoint.omnipaxos.access=unrestricted")) {
             assertThat(context.getBeansOfType(JmxEndpointExporter.class)).hasSize(1);
             act("first");
-            Subject.doAs(alice, (PrivilegedExceptionAction<?>) () -> act("second"));
+            Subject.callAs(alice, () -> act("second"));
         }
 
         assertThat(output.getAll())

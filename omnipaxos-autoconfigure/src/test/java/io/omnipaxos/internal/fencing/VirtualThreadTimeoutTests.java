@@ -41,7 +41,6 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** A job times out while it waits for a row. That closes the socket of its virtual thread, which the server does not notice. */
 @Tag("long")
-@EnabledForJreRange(min = JRE.JAVA_21)
 @ExtendWith(OutputCaptureExtension.class)
 class VirtualThreadTimeoutTests {
 

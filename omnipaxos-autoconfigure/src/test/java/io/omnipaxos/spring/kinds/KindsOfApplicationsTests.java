@@ -125,7 +125,6 @@ class KindsOfApplicationsTests {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void anApplicationOnVirtualThreads() {
         ConfigurableApplicationContext context =
                 Applications.run(WebApplicationType.SERVLET, "spring.threads.virtual.enabled=true");

@@ -117,14 +117,6 @@ public class NodeApplication {
         return new Recorder(Path.of(directory), source);
     }
 
-    /** Spring Boot needs Java 21 for virtual threads. Before that, its scheduler for them starts platform threads instead. */
-    @Bean
-    @ConditionalOnProperty("spring.threads.virtual.enabled")
-    @ConditionalOnJava(value = JavaVersion.TWENTY_ONE, range = ConditionalOnJava.Range.OLDER_THAN)
-    SimpleAsyncTaskScheduler taskScheduler() {
-        return new SimpleAsyncTaskScheduler();
-    }
-
     /** The holder would delay the deployments of the application's work. */
     @Bean
     @ConditionalOnProperty(name = Job.Selection.PROPERTY, havingValue = "NONE", matchIfMissing = true)
