@@ -65,11 +65,9 @@
             <version>4.1.0</version>
             <scope>test</scope>
         </dependency>
-        <!-- Later versions need Java 21. -->
         <dependency>
             <groupId>org.jooq</groupId>
             <artifactId>jooq</artifactId>
-            <version>3.19.40</version>
             <scope>test</scope>
         </dependency>
 
