@@ -44,6 +44,9 @@ class PublishedNamesTests {
     private static final Pattern ACTION =
             Pattern.compile("(?m)^\\| `([a-z-]+)` \\|.*\\| (?:the leader|any node) .*\\|$");
 
+    /** Names of the last release whose removal has an upgrade step in the changelog. */
+    private static final Set<String> REMOVED = Set.of("endpoint: action raise-feature-level");
+
     @Test
     void noneIsGoneAndNewOnesAreRecorded() throws IOException {
         Set<String> recorded = new TreeSet<>(Files.readAllLines(FILE));
@@ -64,6 +67,7 @@ class PublishedNamesTests {
                 .isSubsetOf(present);
         assertThat(withoutDefaults(
                         Files.readAllLines(FILE.resolveSibling(Releases.last()).resolve("names.txt"))))
+                .filteredOn(name -> !REMOVED.contains(name))
                 .as("the names of release " + Releases.last())
                 .isSubsetOf(withoutDefaults(present));
         if ("record".equals(System.getProperty("api"))) {

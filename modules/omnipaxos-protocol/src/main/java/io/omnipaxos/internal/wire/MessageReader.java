@@ -182,7 +182,6 @@ public final class MessageReader {
                         in.text("version"),
                         in.integer("supportedLevel"),
                         in.integer("allowedLevel"),
-                        in.flag("founder"),
                         in.number("request"),
                         in.number("response"),
                         in.orNull("profile", value -> value.map(MessageReader::profile)));

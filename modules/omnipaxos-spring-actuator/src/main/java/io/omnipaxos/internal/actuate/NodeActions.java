@@ -179,7 +179,6 @@ final class NodeActions {
         return switch (action == null ? "" : action) {
             case "resign" -> resign(parameters.expectedLeader());
             case "transfer" -> transfer(parameters.expectedLeader(), parameters.successor());
-            case "raise-feature-level" -> reportFeatureLevel();
             case "reconfigure" -> reconfigure(parameters);
             case "snapshot" -> snapshot();
             case "backup" ->
@@ -248,14 +247,6 @@ final class NodeActions {
                 "leadership was not handed over: this node had lost it meanwhile, or no other node could"
                         + " take over; see its log",
                 null);
-    }
-
-    private Begun reportFeatureLevel() throws ActionRefusedException {
-        FeatureStatus features = requireStarted().features();
-        String level = "the cluster is at feature level " + features.level()
-                + (features.message() == null ? "" : ". " + features.message());
-        return new Begun(
-                CompletableFuture.completedFuture(ActionDescription.done("raise-feature-level", level)), level);
     }
 
     private Begun reconfigure(ActionParameters parameters) throws ActionRefusedException {

@@ -154,7 +154,7 @@ public final class OmniPaxosEndpoint {
     /**
      * Does what is asked for. All parameters are text, so that whatever is wrong with one is answered in words.
      *
-     * @param action resign, transfer, raise-feature-level, reconfigure, snapshot, run-job, pause-job, resume-job,
+     * @param action resign, transfer, reconfigure, snapshot, run-job, pause-job, resume-job,
      *     rerun-job, rerun-keys, cancel-job, rerun-unfinished, dismiss-unfinished, standby, resume-node,
      *     release-lock or forget-run-once
      * @param to the node that is to lead

@@ -56,7 +56,7 @@ public final class StandbyRequests implements Standby {
                         request(pid);
                     }
                     if (!await(() -> state(pid) != State.REQUESTED, System.nanoTime(), RESPONSE_TIMEOUT)) {
-                        throw withdraw(pid, "does not respond. It is down, or runs a release without standby");
+                        throw withdraw(pid, "does not respond, and may be down");
                     }
                     await(() -> state(pid) != State.WORKING, start, WORK_TIMEOUT);
                     if (state(pid) == null) {

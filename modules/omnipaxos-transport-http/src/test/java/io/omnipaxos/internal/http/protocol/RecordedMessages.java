@@ -168,12 +168,12 @@ public final class RecordedMessages {
         all.put(
                 "handshake, waits for a backup",
                 new Handshake(null, BARE, new TreeMap<>(), List.of(1L), 0, 1L << 40, false, true, false));
-        all.put("announcement, request", new Announcement("0.3.0", 2, 1, true, 7, 0));
-        all.put("announcement, response", new Announcement("0.3.0", 2, 2, false, 0, 7));
+        all.put("announcement, request", new Announcement("0.3.0", 2, 1, 7, 0));
+        all.put("announcement, response", new Announcement("0.3.0", 2, 2, 0, 7));
         all.put("sessionRenewal", new SessionRenewal(12, -5, 1L << 40, false));
         all.put("sessionRenewal, confirmed", new SessionRenewal(12, Long.MAX_VALUE, 0, true));
         NodeProfile profile = new NodeProfile("größe-1", "2.7.1", -5, 1L << 40);
-        all.put("announcement, with a profile", new Announcement("0.4.0", 3, 3, false, 7, 0, profile));
+        all.put("announcement, with a profile", new Announcement("0.4.0", 3, 3, 7, 0, profile));
         all.put("sessionAges", new SessionAges(12, new TreeMap<>(Map.of(2L, 0L, 70_000L, 1L << 40))));
         all.put("stopping", new Stopping(false));
         all.put("stopping, draining", new Stopping(true));
@@ -184,9 +184,9 @@ public final class RecordedMessages {
                 1L << 40,
                 false,
                 new MembershipReport(BARE, true, List.of(2L, 40L), FULL, 69_998));
-        all.put("announcement, with a membership", new Announcement("0.4.0", 3, 3, false, 7, 0, member));
+        all.put("announcement, with a membership", new Announcement("0.4.0", 3, 3, 7, 0, member));
         NodeProfile lastChoice = new NodeProfile("größe-1", "2.7.1", -5, 1L << 40, true, null);
-        all.put("announcement, of a last choice", new Announcement("0.4.0", 3, 3, false, 7, 0, lastChoice));
+        all.put("announcement, of a last choice", new Announcement("0.4.0", 3, 3, 7, 0, lastChoice));
         return all;
     }
 
