@@ -147,7 +147,7 @@ class FirstStepsTests {
                         .replace("<!-- README -->", clone.readmeBlock("xml")));
         Files.writeString(
                 example.resolve("src/main/java/example/Billing.java"),
-                "package example;\n" + clone.readmeBlock("java"));
+                "package example;\n" + clone.findInReadme("(?s)```java\\R(import .*?)```"));
         Files.writeString(
                 Files.createDirectory(example.resolve("src/main/resources"))
                         .resolve(clone.findInReadme("list the nodes in\\s`(.*?)`")),

@@ -51,6 +51,14 @@ class ReadmeTests {
             "import org.springframework.kafka.",
             "import org.springframework.batch.");
 
+    /** The README's first example omits these. */
+    private static final String IMPORTS = """
+            import io.omnipaxos.spring.*;
+            import org.springframework.scheduling.annotation.*;
+            import org.springframework.stereotype.Service;
+            import org.springframework.transaction.annotation.Transactional;
+            """;
+
     static List<String> javaBlocks() throws IOException {
         return blocksOfAllPages("java").stream()
                 .filter(code -> ELSEWHERE.stream().noneMatch(code::contains))
@@ -63,19 +71,19 @@ class ReadmeTests {
 
     @ParameterizedTest
     @MethodSource("javaBlocks")
-    void theCodeCompiles(String code, @TempDir Path directory) {
+    void theCodeCompiles(String code, @TempDir Path directory) throws IOException {
         compile(code, directory);
     }
 
     /** Returns the name of the class. */
-    static String compile(String code, Path directory) {
+    static String compile(String code, Path directory) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
         Source source = new Source(code.equals(openingExample()) ? IMPORTS + code : code);
-        List<String> options = List.of(
-                "-proc:none", "-parameters", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"));
+        List<String> options =
+                List.of("-proc:none", "-parameters", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"));
 
-        boolean compiled = compiler.getTask(messages, null, null, options, null, List.of(new Source(code)))
+        boolean compiled = compiler.getTask(messages, null, null, options, null, List.of(source))
                 .call();
 
         assertThat(compiled).as("%s%n%s", code, messages).isTrue();
@@ -186,6 +194,10 @@ class ReadmeTests {
                 .allSatisfy(page -> assertThat(String.join(" ", page.prose()))
                         .as("%s; move that to the compatibility page", page.file())
                         .doesNotContainPattern("\\b0\\.\\d+\\.0\\b|[Ff]eature level"));
+    }
+
+    static String openingExample() throws IOException {
+        return blocks(README, "java").getFirst();
     }
 
     private static String threeNodes() throws IOException {
