@@ -154,8 +154,8 @@ class ClusterIT {
     @Test
     void actionsRejectUnknownFields() throws Exception {
         for (Node node : nodes) {
-            HttpResponse<String> response = node.send(
-                    node.request(ENDPOINT, "{\"action\":\"reconfigure\",\"nodes\":[1,2,3],\"misspelt\":1}"));
+            HttpResponse<String> response =
+                    node.send(node.request(ENDPOINT, "{\"action\":\"reconfigure\",\"nodes\":[1,2,3],\"misspelt\":1}"));
 
             assertThat(response.statusCode()).isEqualTo(400);
             assertThat(response.body()).contains("REFUSED", "misspelt");

@@ -164,8 +164,7 @@ abstract class RunOutcomeContract {
 
     @Test
     void runUsesTheConfiguredKindOfThread() {
-        script.steps.add(() -> assertThat(Thread.currentThread().isVirtual())
-                .isEqualTo(TestThreads.VIRTUAL));
+        script.steps.add(() -> assertThat(Thread.currentThread().isVirtual()).isEqualTo(TestThreads.VIRTUAL));
 
         assertRun("bill", SUCCEEDED);
     }

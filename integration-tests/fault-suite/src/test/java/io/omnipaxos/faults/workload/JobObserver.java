@@ -43,8 +43,7 @@ public final class JobObserver implements Workload.Step {
         record(Kind.JOB_TOKEN, run.job(), leadership.fencingToken(), time);
         // Each run samples the bounded history, so that a burst of runs cannot push an entry out between two steps.
         sampleHistory(run.job(), records.record(run.job()));
-        String threads =
-                Thread.currentThread().isVirtual() ? "virtual" : "platform";
+        String threads = Thread.currentThread().isVirtual() ? "virtual" : "platform";
         if (recorded.add(threads)) {
             recorder.record(Kind.THREADS, threads, Runtime.version().feature());
         }

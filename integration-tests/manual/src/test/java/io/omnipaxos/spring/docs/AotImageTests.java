@@ -96,7 +96,7 @@ class AotImageTests {
         Files.writeString(directory.resolve("hosts"), HOSTS);
         train(ofBuild);
         run(Manifest.of(file), replicas, "archive", "-XX:SharedArchiveFile=app.jsa");
-            run(Manifest.of(file), replicas, "native", AotApplication.NATIVE_MODE);
+        run(Manifest.of(file), replicas, "native", AotApplication.NATIVE_MODE);
     }
 
     /** The host is no pod, and has no secret. */

@@ -9,9 +9,7 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
-import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.state.ReplicatedLog;
-import org.springframework.test.util.ReflectionTestUtils;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
@@ -127,8 +125,10 @@ class ElectionExampleTests {
         jobs.requestRun("accounting.chargeFees").join();
         ReflectionTestUtils.invokeMethod(accounting, "pay", 42L, 100L);
 
-        await().untilAsserted(() -> assertThat(jobs.find("accounting.chargeFees").orElseThrow().runs())
-.singleElement().returns(RunRecord.Outcome.SUCCEEDED, RunRecord::outcome));
+        await().untilAsserted(() -> assertThat(
+                        jobs.find("accounting.chargeFees").orElseThrow().runs())
+                .singleElement()
+                .returns(RunRecord.Outcome.SUCCEEDED, RunRecord::outcome));
         assertThat(nodes.get(1).getBean(JdbcTemplate.class).queryForList("select * from omnipaxos_fence"))
                 .as("the job and the lock have fenced their transactions")
                 .hasSizeGreaterThan(1);

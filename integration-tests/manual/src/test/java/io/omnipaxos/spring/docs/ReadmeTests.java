@@ -80,8 +80,8 @@ class ReadmeTests {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
         Source source = new Source(code.equals(openingExample()) ? IMPORTS + code : code);
-        List<String> options =
-                List.of("-proc:none", "-parameters", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"));
+        List<String> options = List.of(
+                "-proc:none", "-parameters", "-d", directory.toString(), "-cp", System.getProperty("java.class.path"));
 
         boolean compiled = compiler.getTask(messages, null, null, options, null, List.of(source))
                 .call();
