@@ -17,7 +17,8 @@ enum JobMutation {
     SHARED_TIME_STARTS_TWICE(0, "CronSchedule", "context.shared().get().hasStarted(time)", "false"),
     INSTANT_STARTS_EARLY(
             11, "InstantSchedule", "nextTime(record) > situation.now()", "nextTime(record) > situation.now() + 30_000"),
-    REQUESTED_RUN_OVERLAPS(6, "JobPlanner", "timer == timers.get(0) && runs.isIdle()", "timer == timers.get(0)"),
+    REQUESTED_RUN_OVERLAPS(
+            6, "JobPlanner", "timer == timers.getFirst() && runs.isIdle()", "timer == timers.getFirst()"),
     CLAIM_AHEAD_OF_THE_THREAD(
             5, "JobTimer", "return phase == Phase.READY || phase == Phase.AHEAD;", "return hasThread() || isQueued();"),
     UNKNOWN_CLAIM_IS_KEPT(
