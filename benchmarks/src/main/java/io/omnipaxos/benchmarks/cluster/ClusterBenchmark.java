@@ -65,7 +65,7 @@ public final class ClusterBenchmark {
         try (RunningCluster cluster = new RunningCluster(library, NODES, storage.equals("durable"))) {
             int loaded = 0;
             for (int warmUp : WARM_UP_SECONDS) {
-                Object unused = cluster.load(OUTSTANDING[OUTSTANDING.length - 1], bytes, warmUp - loaded);
+                var _ = cluster.load(OUTSTANDING[OUTSTANDING.length - 1], bytes, warmUp - loaded);
                 for (int outstanding : OUTSTANDING) {
                     WakeUps wakeUps = cluster.countWakeUps();
                     Result result = cluster.load(outstanding, bytes, SECONDS);

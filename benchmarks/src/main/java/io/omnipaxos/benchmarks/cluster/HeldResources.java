@@ -2,7 +2,6 @@ package io.omnipaxos.benchmarks.cluster;
 
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.NameStatus;
-import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -37,7 +36,7 @@ final class HeldResources {
                     .mapToObj(number -> locks.acquire("order-" + number, Duration.ofMinutes(1)))
                     .toList()
                     .forEach(lock -> {
-                        FencedLock unused = lock.join().orElseThrow();
+                        var _ = lock.join().orElseThrow();
                     });
         }
         return held;

@@ -1,6 +1,5 @@
 package io.omnipaxos.benchmarks.cluster;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -33,7 +32,7 @@ final class Load {
         while (System.nanoTime() - start < nanos) {
             free.acquire();
             long sent = System.nanoTime();
-            CompletableFuture<?> unused = member.append(new byte[bytes]).whenComplete((done, failure) -> {
+            var _ = member.append(new byte[bytes]).whenComplete((done, failure) -> {
                 if (failure == null) {
                     latencies.incrementAndGet((int) Math.min(LONGEST_MICROS, (System.nanoTime() - sent) / 1000));
                 } else {

@@ -49,7 +49,7 @@ public final class LockBenchmark {
         try (RunningCluster omniPaxos = new RunningCluster(Library.OMNIPAXOS, NODES, true);
                 RunningCluster curator = new RunningCluster(Library.CURATOR, NODES, true)) {
             for (RunningCluster cluster : List.of(omniPaxos, curator)) {
-                double unused = Workload.UNCONTENDED.run(cluster, WARM_UP_SECONDS * 2 / 3)
+                var _ = Workload.UNCONTENDED.run(cluster, WARM_UP_SECONDS * 2 / 3)
                         + Workload.CONTENDED.run(cluster, WARM_UP_SECONDS / 3);
             }
             System.out.println("| load | OmniPaxos, pairs/s | Curator, pairs/s | ratio, median (range) |");

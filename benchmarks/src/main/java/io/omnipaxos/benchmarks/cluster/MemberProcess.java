@@ -9,7 +9,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,7 +78,7 @@ public final class MemberProcess {
     private int commit() throws InterruptedException {
         CountDownLatch committed = new CountDownLatch(1);
         for (int sent = 1; sent <= MAX_ATTEMPTS; sent++) {
-            CompletableFuture<Void> unused = member.append(new byte[1]).thenRun(committed::countDown);
+            var _ = member.append(new byte[1]).thenRun(committed::countDown);
             if (committed.await(10, TimeUnit.MILLISECONDS)) {
                 return sent;
             }
@@ -89,7 +88,7 @@ public final class MemberProcess {
 
     /** The longest time between two commands that were committed one after the other, without those of the warm-up. */
     private long gapMillis(int warmUpSeconds, int seconds) throws InterruptedException {
-        long unused = gapMillis(TimeUnit.SECONDS.toNanos(warmUpSeconds));
+        var _ = gapMillis(TimeUnit.SECONDS.toNanos(warmUpSeconds));
         return gapMillis(TimeUnit.SECONDS.toNanos(seconds));
     }
 
@@ -99,7 +98,7 @@ public final class MemberProcess {
         long last = begin;
         while (last - begin < nanos) {
             try {
-                Object unused = member.append(new byte[1]).get();
+                var _ = member.append(new byte[1]).get();
                 longest = Math.max(longest, System.nanoTime() - last);
                 last = System.nanoTime();
             } catch (ExecutionException refused) {

@@ -110,7 +110,7 @@ final class OmniPaxosMember implements Member {
             if (awaitRelease) {
                 lock.close();
             } else {
-                CompletableFuture<Boolean> unused = lock.release();
+                var _ = lock.release();
             }
         };
     }

@@ -86,7 +86,7 @@ final class RunningCluster implements AutoCloseable {
                         library.keyword(), String.valueOf(place), joined, String.valueOf(durable), own.toString())));
             }
             for (Node node : nodes) {
-                String unused = node.answer();
+                var _ = node.answer();
             }
         } catch (IOException | RuntimeException failed) {
             close();
@@ -157,7 +157,7 @@ final class RunningCluster implements AutoCloseable {
             leader.process().waitFor();
             Node again = start(leader.arguments());
             nodes.set(nodes.indexOf(leader), again);
-            String unused = again.answer();
+            var _ = again.answer();
         }
         return gap;
     }
@@ -222,7 +222,7 @@ final class RunningCluster implements AutoCloseable {
     }
 
     void askFirst(String question) throws IOException {
-        String unused = nodes.get(0).ask(question);
+        var _ = nodes.get(0).ask(question);
     }
 
     /** Kills the leader, and returns the nanoseconds until a follower has committed a command. */
@@ -230,7 +230,7 @@ final class RunningCluster implements AutoCloseable {
         Node leader = leader();
         long killed = System.nanoTime();
         leader.process().destroyForcibly().waitFor();
-        String unused = followerOf(leader).ask("commit");
+        var _ = followerOf(leader).ask("commit");
         return System.nanoTime() - killed;
     }
 

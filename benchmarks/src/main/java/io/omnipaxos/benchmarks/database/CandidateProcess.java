@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
@@ -72,7 +71,7 @@ public final class CandidateProcess implements AutoCloseable {
         while (parent.isAlive()) {
             if (leadership.isLeader()) {
                 System.out.println("omnipaxos");
-                Future<?> unused = map.putAsync("key", "value");
+                var _ = map.putAsync("key", "value");
             }
             if (initiator.getContext().isLeader()) {
                 System.out.println("integration");

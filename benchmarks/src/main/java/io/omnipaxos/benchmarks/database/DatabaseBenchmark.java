@@ -6,7 +6,6 @@ import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -136,7 +135,7 @@ public final class DatabaseBenchmark {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
         for (int write = 0; System.nanoTime() < end; write++) {
             free.acquire();
-            Future<?> unused = map.putAsync("key" + write % 1000, value)
+            var _ = map.putAsync("key" + write % 1000, value)
                     .thenRun(acknowledged::incrementAndGet)
                     .whenComplete((done, failure) -> free.release());
         }

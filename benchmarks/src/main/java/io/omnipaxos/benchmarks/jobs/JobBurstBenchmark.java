@@ -45,7 +45,7 @@ public final class JobBurstBenchmark {
                 .collect(Collectors.joining(",", "--cron=", " * * * * *"));
         try (JobCluster cluster = new JobCluster(arguments, ManyJobs.class, cron, "--jobs=" + JOBS)) {
             cluster.start(JobCluster.NODES);
-            int unused = cluster.awaitLeader();
+            var _ = cluster.awaitLeader();
             if (Instant.now().getEpochSecond() > first - 2) {
                 throw new IllegalStateException("The nodes were not ready in time. Raise -Dstartup, to at most 45");
             }

@@ -83,7 +83,7 @@ final class JobCluster implements AutoCloseable {
                             .start());
         }
         for (int node : nodes) {
-            long unused = token(node);
+            var _ = token(node);
         }
     }
 

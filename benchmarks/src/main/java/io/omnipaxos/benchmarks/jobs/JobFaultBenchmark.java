@@ -69,7 +69,7 @@ public final class JobFaultBenchmark {
         Thread.sleep(5000);
         long firstFault = System.currentTimeMillis();
         for (int number = 1; number <= FAULTS; number++) {
-            int unused = cluster.awaitLeader();
+            var _ = cluster.awaitLeader();
             Thread.sleep(1000 + random.nextInt(2000));
             int leader = cluster.awaitLeader();
             System.out.printf(
@@ -100,7 +100,7 @@ public final class JobFaultBenchmark {
             case ROLLING_RESTART -> {
                 for (int node : JobCluster.NODES) {
                     restart(node, "TERM");
-                    int unused = cluster.awaitLeader();
+                    var _ = cluster.awaitLeader();
                 }
             }
             case OUTAGE -> {

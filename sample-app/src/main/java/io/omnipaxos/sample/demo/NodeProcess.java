@@ -87,7 +87,7 @@ final class NodeProcess {
             process = started;
             paused = false;
             LOG.info("node {} is process {} at {}, its log is {}", pid, started.pid(), url, log);
-            CompletableFuture<Void> unused = started.onExit()
+            var _ = started.onExit()
                     .thenAccept(ended ->
                             LOG.info("node {} has ended with exit code {}, see {}", pid, ended.exitValue(), log));
         } catch (IOException failure) {

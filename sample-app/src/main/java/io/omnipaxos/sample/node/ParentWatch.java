@@ -24,7 +24,7 @@ class ParentWatch {
 
     @EventListener(ApplicationReadyEvent.class)
     void watch() {
-        CompletableFuture<Void> unused = ProcessHandle.of(parent)
+        var _ = ProcessHandle.of(parent)
                 .map(ProcessHandle::onExit)
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
                 .thenRun(this::endSoon);

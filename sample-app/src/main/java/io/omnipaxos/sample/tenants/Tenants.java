@@ -10,7 +10,6 @@ import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -95,11 +94,11 @@ class Tenants {
     /** Without the refresh, the nodes would notice a change at their next poll. */
     void save(String id, Tenant tenant) {
         tenants.put(id, tenant);
-        CompletableFuture<Void> unused = exports.refresh();
+        var _ = exports.refresh();
     }
 
     void remove(String id) {
         tenants.remove(id);
-        CompletableFuture<Void> unused = exports.refresh();
+        var _ = exports.refresh();
     }
 }

@@ -55,7 +55,7 @@ class PlaygroundController {
         try {
             run = new WatchedRun(scenario(plan, from, until), events);
         } catch (IllegalArgumentException refused) {
-            boolean unused = events.tell("refused", Map.of("message", String.valueOf(refused.getMessage())));
+            var _ = events.tell("refused", Map.of("message", String.valueOf(refused.getMessage())));
             return;
         }
         run.run(from, until);

@@ -141,7 +141,7 @@ final class WatchedRun {
         }
 
         private void tell(Envelope envelope, double until) {
-            boolean unused = events.tell(
+            var _ = events.tell(
                     "message",
                     new Dot(
                             millis(simulation.now()),
