@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.state;
 
 import io.omnipaxos.internal.maps.MapLimits;
+import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import tools.jackson.databind.json.JsonMapper;
@@ -14,19 +15,41 @@ final class TestMaps {
 
     private TestMaps() {}
 
+    static ReplicatedMaps of(MapStateMachine machine, JsonMapper mapper) {
+        return create(new FakeLog(machine), machine, PATIENCE, mapper, LIMITS, new ManualThreads());
+    }
+
     static ReplicatedMaps of(MapStateMachine machine) {
         return of(machine, new ManualThreads());
     }
 
     static ReplicatedMaps of(MapStateMachine machine, ExecutorService watchThreads) {
-        return new ReplicatedMaps(new FakeLog(machine), machine, PATIENCE, JsonMapper.shared(), LIMITS, watchThreads);
+        return create(new FakeLog(machine), machine, PATIENCE, JsonMapper.shared(), LIMITS, watchThreads);
     }
 
     static ReplicatedMaps on(ReplicatedLog log, MapStateMachine machine, MapLimits limits) {
-        return new ReplicatedMaps(log, machine, PATIENCE, JsonMapper.shared(), limits, new ManualThreads());
+        return create(log, machine, PATIENCE, JsonMapper.shared(), limits, new ManualThreads());
     }
 
     static ReplicatedMaps on(ReplicatedLog log, MapStateMachine machine, Duration patience) {
-        return new ReplicatedMaps(log, machine, patience, JsonMapper.shared(), LIMITS, new ManualThreads());
+        return create(log, machine, patience, JsonMapper.shared(), LIMITS, new ManualThreads());
+    }
+
+    private static ReplicatedMaps create(
+            ReplicatedLog log,
+            MapStateMachine machine,
+            Duration patience,
+            JsonMapper mapper,
+            MapLimits limits,
+            ExecutorService watchThreads) {
+        return new ReplicatedMaps(
+                log,
+                machine,
+                patience,
+                limits,
+                watchThreads,
+                mapper,
+                () -> !WorkContext.current().isEmpty(),
+                limits::maxTotalBytes);
     }
 }

@@ -2,7 +2,6 @@ package io.omnipaxos.spring.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,7 @@ class ValueEvolutionTests {
             .build();
 
     private final MapStateMachine machine = new MapStateMachine();
-    private final ReplicatedMaps maps = new ReplicatedMaps(
-            new FakeLog(machine), machine, Duration.ofSeconds(30), STRICT, TestMaps.LIMITS, new ManualThreads());
+    private final ReplicatedMaps maps = TestMaps.of(machine, STRICT);
 
     static class WithoutEquals {
         public long used;
