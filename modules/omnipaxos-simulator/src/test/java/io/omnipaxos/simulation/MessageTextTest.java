@@ -154,7 +154,7 @@ class MessageTextTest {
                 "has applied 256 as a1/0, 512 as 0/b2");
         texts.put(new Ahead(5), "ahead of you, decided 5");
         texts.put(new Fetch(6, 0, 0, null), "fetch from 6");
-        texts.put(new LearningMessage.Announcement("0.9.0", 2, 2, 1, 0), "supports feature level 2");
+        texts.put(new LearningMessage.Announcement("0.9.0", 2, 2, 1, 0, null), "supports feature level 2");
         texts.put(new LearningMessage.SessionRenewal(7, 1, 1, false), "renew session 7");
         texts.put(new LearningMessage.Stopping(true), "stopping, still draining");
         texts.put(

@@ -346,19 +346,19 @@ final class NodeActions {
     }
 
     private static WebEndpointResponse<ActionDescription> failed(String action, Throwable cause) {
-        if (cause instanceof AppendException append && append.outcome() == AppendException.Outcome.NO_LEADER) {
-            return response(503, ActionDescription.failed(action, words(cause)));
-        }
-        if (cause instanceof ReconfigurationException
-                || cause instanceof AppendException
-                || cause instanceof IllegalArgumentException) {
-            return response(409, ActionDescription.failed(action, words(cause)));
-        }
-        if (cause instanceof SnapshotException) {
-            return response(503, ActionDescription.failed(action, words(cause)));
-        }
-        LOG.error("The action {} failed", action, cause);
-        return response(503, ActionDescription.failed(action, "it failed, see the log of this node: " + words(cause)));
+        return switch (cause) {
+            case AppendException append
+            when append.outcome() == AppendException.Outcome.NO_LEADER ->
+                response(503, ActionDescription.failed(action, words(cause)));
+            case ReconfigurationException _, AppendException _, IllegalArgumentException _ ->
+                response(409, ActionDescription.failed(action, words(cause)));
+            case SnapshotException _ -> response(503, ActionDescription.failed(action, words(cause)));
+            default -> {
+                LOG.error("The action {} failed", action, cause);
+                yield response(
+                        503, ActionDescription.failed(action, "it failed, see the log of this node: " + words(cause)));
+            }
+        };
     }
 
     private static String words(Throwable cause) {

@@ -56,8 +56,7 @@ record CallChain(List<ExclusiveCall> calls, boolean ofCoroutine) {
 
     @Nullable
     ExclusiveCall innermost(Predicate<ExclusiveCall> filter) {
-        for (int index = calls.size() - 1; index >= 0; index--) {
-            ExclusiveCall call = calls.get(index);
+        for (ExclusiveCall call : calls.reversed()) {
             if (!call.hasEnded() && filter.test(call)) {
                 return call;
             }

@@ -27,9 +27,7 @@ public final class KeepAlive {
     /** Keeps the JVM running for work such as "keyed job export". */
     public void start(String work) {
         if (decided.compareAndSet(false, true)) {
-            Thread thread = new Thread(closed::join, "omnipaxos-keep-alive");
-            thread.setDaemon(false);
-            thread.start();
+            Thread.ofPlatform().daemon(false).name("omnipaxos-keep-alive").start(closed::join);
             if (!isWebApplication()) {
                 LOGGER.info(
                         "The {} keeps the JVM alive until the context is closed. For a one-off command, set"

@@ -100,20 +100,17 @@ final class ExecutorPropagation {
 
     /** Returns null for an executor without such a pool, and for a mock. */
     private static @Nullable ThreadPoolExecutor poolOf(@Nullable Object executor) {
-        if (executor instanceof ThreadPoolTaskExecutor tasks) {
-            try {
-                return tasks.getThreadPoolExecutor();
-            } catch (IllegalStateException notInitialized) {
-                return null;
-            }
+        try {
+            return switch (executor) {
+                case ThreadPoolTaskExecutor tasks -> tasks.getThreadPoolExecutor();
+                case ConcurrentTaskExecutor adapter -> poolOf(adapter.getConcurrentExecutor());
+                case TaskExecutorAdapter adapter -> poolOf(NonPublicMember.ADAPTED_EXECUTOR.read(adapter));
+                case ThreadPoolExecutor pool -> pool;
+                case null, default -> null;
+            };
+        } catch (IllegalStateException notInitialized) {
+            return null;
         }
-        if (executor instanceof ConcurrentTaskExecutor adapter) {
-            return poolOf(adapter.getConcurrentExecutor());
-        }
-        if (executor instanceof TaskExecutorAdapter) {
-            return poolOf(NonPublicMember.ADAPTED_EXECUTOR.read(executor));
-        }
-        return executor instanceof ThreadPoolExecutor pool ? pool : null;
     }
 
     private record Decoratable<E>(Class<E> type, BiConsumer<E, TaskDecorator> setter) {

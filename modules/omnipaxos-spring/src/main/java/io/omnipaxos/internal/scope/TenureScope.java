@@ -254,7 +254,7 @@ public final class TenureScope implements Scope, DisposableBean {
 
     /** Work may be admitted before the beginning of its leadership was told. */
     private synchronized TenureBeans of(long token, String name) {
-        for (Entry entry : (Iterable<Entry>) entries::descendingIterator) {
+        for (Entry entry : entries.reversed()) {
             if (entry.token == token) {
                 // The end of the former leadership may yet have to be told.
                 entry.resumed |= entry.revoked && tenureOfCallback() == null && isPresent(token);

@@ -118,9 +118,9 @@ public final class FailureText {
             return failure;
         }
         Throwable copy = null;
-        for (int i = chain.size() - 1; i >= 0; i--) {
-            copy = new Throwable(KeyText.printable(text(chain.get(i))), copy);
-            copy.setStackTrace(stack(chain.get(i)).toArray(StackTraceElement[]::new));
+        for (Throwable cause : chain.reversed()) {
+            copy = new Throwable(KeyText.printable(text(cause)), copy);
+            copy.setStackTrace(stack(cause).toArray(StackTraceElement[]::new));
         }
         return Objects.requireNonNull(copy);
     }

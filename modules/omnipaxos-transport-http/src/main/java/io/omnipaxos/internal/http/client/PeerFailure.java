@@ -74,42 +74,23 @@ public final class PeerFailure extends Exception {
         String advice = failure instanceof SSLHandshakeException && !hasBundle
                 ? ". Unless the JVM trusts its certificate, set omnipaxos.transport.ssl-bundle to a bundle that does"
                 : "";
-        return new PeerFailure(wordsFor(failure, address) + advice, false, failure);
+        return new PeerFailure(wordsFor(failure) + ": " + address + advice, false, failure);
     }
 
-    private static String wordsFor(IOException failure, URI address) {
-        if (failure instanceof ConnectTimeoutException) {
-            return PeerErrors.CONNECT_TIMED_OUT + ": " + address;
-        }
-        if (failure instanceof InterruptedIOException) {
-            return PeerErrors.TIMED_OUT + ": " + address;
-        }
-        if (failure instanceof LoopbackOnly.ElsewhereException) {
-            return failure.getMessage() + ": " + address;
-        }
-        if (failure instanceof UnknownHostException) {
-            return "unknown host: " + address;
-        }
-        if (failure instanceof NoRouteToHostException) {
-            return "no route to host: " + address;
-        }
-        if (failure instanceof ConnectException) {
-            return String.valueOf(failure.getMessage()).contains("refused")
-                    ? "connection refused: " + address
-                    : "no connection (" + failure.getMessage() + "): " + address;
-        }
-        if (failure instanceof SSLException) {
-            return PeerTls.handshakeFailed(failure) + ": " + address;
-        }
-        if (failure instanceof NoHttpResponseException) {
-            return "connection closed without a response: " + address;
-        }
-        if (failure instanceof SocketException) {
-            return "connection lost (" + failure.getMessage() + "): " + address;
-        }
-        if (String.valueOf(failure.getMessage()).contains(TLS_ALERT)) {
-            return USE_HTTPS + ": " + address;
-        }
-        return "invalid HTTP response (" + failure.getMessage() + "): " + address;
+    private static String wordsFor(IOException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return switch (failure) {
+            case ConnectTimeoutException _ -> PeerErrors.CONNECT_TIMED_OUT;
+            case InterruptedIOException _ -> PeerErrors.TIMED_OUT;
+            case LoopbackOnly.ElsewhereException _ -> message;
+            case UnknownHostException _ -> "unknown host";
+            case NoRouteToHostException _ -> "no route to host";
+            case ConnectException _ when message.contains("refused") -> "connection refused";
+            case ConnectException _ -> "no connection (" + message + ")";
+            case SSLException _ -> PeerTls.handshakeFailed(failure);
+            case NoHttpResponseException _ -> "connection closed without a response";
+            case SocketException _ -> "connection lost (" + message + ")";
+            default -> message.contains(TLS_ALERT) ? USE_HTTPS : "invalid HTTP response (" + message + ")";
+        };
     }
 }

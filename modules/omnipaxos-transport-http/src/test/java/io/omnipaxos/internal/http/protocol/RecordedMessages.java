@@ -168,8 +168,8 @@ public final class RecordedMessages {
         all.put(
                 "handshake, waits for a backup",
                 new Handshake(null, BARE, new TreeMap<>(), List.of(1L), 0, 1L << 40, false, true, false));
-        all.put("announcement, request", new Announcement("0.3.0", 2, 1, 7, 0));
-        all.put("announcement, response", new Announcement("0.3.0", 2, 2, 0, 7));
+        all.put("announcement, request", new Announcement("0.3.0", 2, 1, 7, 0, null));
+        all.put("announcement, response", new Announcement("0.3.0", 2, 2, 0, 7, null));
         all.put("sessionRenewal", new SessionRenewal(12, -5, 1L << 40, false));
         all.put("sessionRenewal, confirmed", new SessionRenewal(12, Long.MAX_VALUE, 0, true));
         NodeProfile profile = new NodeProfile("größe-1", "2.7.1", -5, 1L << 40);
