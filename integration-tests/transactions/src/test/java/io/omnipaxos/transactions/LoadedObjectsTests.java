@@ -8,6 +8,7 @@ import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.transactions.Shop.Article;
+import io.omnipaxos.transactions.Shop.Credit;
 import io.omnipaxos.transactions.Shop.Customer;
 import io.omnipaxos.transactions.Shop.Invoice;
 import io.omnipaxos.transactions.Shop.Label;
@@ -230,8 +231,10 @@ class LoadedObjectsTests {
     @Test
     void sharedValueIsReplacedAndNotChanged() {
         Money zero = new Money();
-        Wallet wallet = entities.find(Wallet.class, 1);
+        Wallet wallet = new Wallet();
+        wallet.id = 2;
         wallet.balance = zero;
+        save(wallet);
         SERVER.execute("update wallet set cents = 500");
 
         lock();
@@ -240,13 +243,31 @@ class LoadedObjectsTests {
         assertThat(zero.cents).isZero();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void changeOfAReplacedValueFailsTheFlush(boolean isElement) {
+    @Test
+    void loadedMutableValueThatHasChangedIsRefusedBecauseTheCallerMayHaveKeptIt() {
+        Money kept = entities.find(Wallet.class, 1).balance;
+        SERVER.execute("update wallet set cents = 100");
+
+        assertRefused("Wallet.balance", "is a mutable object");
+        assertThat(kept.cents).isZero();
+    }
+
+    @Test
+    void embeddedRecordIsReplaced() {
+        Wallet wallet = entities.find(Wallet.class, 1);
+        SERVER.execute("update wallet set credit = 7");
+
+        lock();
+
+        assertThat(wallet.credit).isEqualTo(new Credit(7));
+    }
+
+    @Test
+    void changeOfAReplacedElementFailsTheFlush() {
         SERVER.execute("insert into wallet_coins (wallet_id, cents) values (1, 1)");
         Wallet wallet = entities.find(Wallet.class, 1);
-        Money former = isElement ? wallet.coins.getFirst() : wallet.balance;
-        SERVER.execute("update wallet set cents = 5", "insert into wallet_coins (wallet_id, cents) values (1, 2)");
+        Money former = wallet.coins.getFirst();
+        SERVER.execute("insert into wallet_coins (wallet_id, cents) values (1, 2)");
         lock();
 
         assertThatThrownBy(() -> transactions.executeWithoutResult(_ -> former.cents++))

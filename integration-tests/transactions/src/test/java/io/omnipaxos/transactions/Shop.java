@@ -90,6 +90,9 @@ final class Shop {
         @Embedded
         Money balance;
 
+        @Embedded
+        Credit credit;
+
         OffsetDateTime opened;
 
         @ElementCollection
@@ -98,6 +101,9 @@ final class Shop {
         @ElementCollection
         List<Money> coins = new ArrayList<>();
     }
+
+    @Embeddable
+    record Credit(Integer credit) {}
 
     @Embeddable
     static class Money {

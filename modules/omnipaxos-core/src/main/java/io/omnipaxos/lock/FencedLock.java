@@ -38,13 +38,14 @@ import java.util.concurrent.CompletableFuture;
  * <p>Once {@code tryLock} has the lock, it clears the local cache of the thread's MyBatis session, and reads again the entities and
  * collections that its Hibernate session has loaded. It replaces what has changed in the database, except a {@code @Version}, and calls
  * {@code @PostLoad} for those entities. Detached entities, values that were copied into variables, and the remaining rows of an open stream
- * stay as they are. A later change of an object that was replaced, such as an embedded value, fails the flush.
+ * stay as they are. A later change of an object that was replaced, such as an element of a collection, fails the flush.
  *
  * <p>The lock is released again, with an {@code OptimisticLockingFailureException} and all entities unchanged, if the session differs from
  * the database and cannot be updated for certain:
  *
  * <ul>
  *   <li>the value has also changed in the session, or any value of an entity with {@code @PostLoad} has;
+ *   <li>the value of a loaded entity is a mutable object, such as an array, a JSON object or an embeddable that is no record;
  *   <li>the row is gone, is hidden by a restriction, or has no table;
  *   <li>a query or a batch has fetched the collection, which may therefore be incomplete on purpose, or the caller has left elements out of
  *       an inverse one;

@@ -13,6 +13,7 @@ import org.hibernate.event.spi.InitializeCollectionEventListener;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.integrator.spi.Integrator;
+import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.query.sqm.internal.SqmJdbcExecutionContextAdapter;
 import org.jspecify.annotations.Nullable;
 
@@ -63,10 +64,13 @@ public final class LoadListener implements Integrator, PostLoadEventListener, In
         boolean isMapped = isByKey
                 || (statement instanceof SqmJdbcExecutionContextAdapter
                         && statement.getClass() != SqmJdbcExecutionContextAdapter.class);
-        if (isMapped && !entry.getPersister().hasCollections()) {
+        EntityPersister type = entry.getPersister();
+        if (isMapped && !type.hasCollections() && !type.hasMutableProperties()) {
             return;
         }
-        Origin.of(entry).mayBeComputed = !isMapped;
+        Origin origin = Origin.of(entry);
+        origin.hasLoadedValues = true;
+        origin.mayBeComputed = !isMapped;
         Object[] state = entry.getLoadedState();
         if (isByKey && state != null) {
             for (Object value : state) {

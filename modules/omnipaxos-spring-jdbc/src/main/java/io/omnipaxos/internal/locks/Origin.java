@@ -25,6 +25,9 @@ final class Origin implements EntityEntryExtraState {
     record Whole(
             Map<String, Map<String, ?>> filters, @Nullable Object snapshot) {}
 
+    /** Whether Hibernate has created the entity's mutable values. Those of a new entity are the application's own. */
+    boolean hasLoadedValues;
+
     /** Whether SQL may have computed the values. It ends when a lock has found the same ones in the row. */
     boolean mayBeComputed;
 
