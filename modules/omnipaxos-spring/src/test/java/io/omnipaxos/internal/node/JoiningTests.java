@@ -62,7 +62,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @Tag("component")
 class JoiningTests {
 
-    private static final String SECRET = "a secret of some length";
+    private static final String SECRET = "a secret that has more than 32 characters";
     private static final ClusterConfiguration ALONE = ClusterConfiguration.majority(1, List.of(4L));
 
     private final MemoryStorage storage = new MemoryStorage();
@@ -255,7 +255,7 @@ class JoiningTests {
 
     @Test
     void isRefusedWithAnotherSecret() throws Exception {
-        member(0, "another secret");
+        member(0, "another secret that has 32 characters");
 
         lifeCycle.start();
 

@@ -92,7 +92,7 @@ class WebServerStreamsTest {
         for (long pid = 1; pid <= 2; pid++) {
             PeerSecurity security = switch (proof) {
                 case NONE -> PeerSecurity.NONE;
-                case SECRET -> PeerSecurity.sharedSecret("a secret of both");
+                case SECRET -> PeerSecurity.sharedSecret("a secret of both".repeat(2));
                 case TLS -> PeerSecurity.mutualTls(new PeerTls(certificates.material(WebServer.NAME, WebServer.NAME)));
             };
             HttpTransport transport = pair.start(new HttpTransportSettings(

@@ -15,6 +15,9 @@ public record PeerSecurity(
         @Nullable String previousSecret,
         @Nullable PeerTls tls) {
 
+    /** The least number of characters of a secret. A previous one may be shorter, so that it can be replaced. */
+    public static final int LEAST_SECRET_LENGTH = 32;
+
     /** Nothing is proven: at most nodes on the loopback interface talk to each other. */
     public static final PeerSecurity NONE = new PeerSecurity(null, null, null);
 
@@ -22,12 +25,17 @@ public record PeerSecurity(
         if ((secret != null && secret.isBlank()) || (previousSecret != null && previousSecret.isBlank())) {
             throw new IllegalArgumentException("the shared secret is empty");
         }
+        if (secret != null && secret.length() < LEAST_SECRET_LENGTH) {
+            throw new IllegalArgumentException("the shared secret has less than " + LEAST_SECRET_LENGTH
+                    + " characters; use the result of 'openssl rand -base64 32'. To keep a running cluster, pass the short"
+                    + " one as the previous secret until all nodes have restarted");
+        }
         if (secret == null && previousSecret != null) {
             throw new IllegalArgumentException("there is a previous secret, but no current one");
         }
     }
 
-    /** One secret, and no certificates. */
+    /** One secret of at least 32 random characters, and no certificates. */
     public static PeerSecurity sharedSecret(String secret) {
         return new PeerSecurity(secret, null, null);
     }

@@ -25,9 +25,10 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 class SecretRotationTest {
 
-    private static final PeerSecurity OLD = new PeerSecurity("the old secret", null, null);
-    private static final PeerSecurity BOTH = new PeerSecurity("the new secret", "the old secret", null);
-    private static final PeerSecurity NEW = new PeerSecurity("the new secret", null, null);
+    private static final PeerSecurity OLD = new PeerSecurity("the old secret".repeat(3), null, null);
+    private static final PeerSecurity BOTH =
+            new PeerSecurity("the new secret".repeat(3), "the old secret".repeat(3), null);
+    private static final PeerSecurity NEW = new PeerSecurity("the new secret".repeat(3), null, null);
 
     private final Map<Long, URI> addresses = new ConcurrentHashMap<>();
     private final Map<Long, Node> nodes = new LinkedHashMap<>();

@@ -60,7 +60,7 @@ class PlainNodeTest {
                     String.valueOf(pid),
                     directory.resolve("data-" + pid).toString());
             node.command().addAll(urls);
-            node.environment().put("SECRET", "the secret of this test");
+            node.environment().put("SECRET", "the secret that only this test knows");
             nodes.put(
                     pid,
                     node.redirectErrorStream(true)

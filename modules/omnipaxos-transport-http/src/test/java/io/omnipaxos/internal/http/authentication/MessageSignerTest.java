@@ -38,8 +38,8 @@ class MessageSignerTest {
     })
     void nodesUnderstandEachOtherIfTheyHaveASecretInCommon(
             String present, String previous, String othersPresent, String othersPrevious, boolean understood) {
-        MessageSigner one = MessageSigner.of(new PeerSecurity(present, previous, null));
-        MessageSigner other = MessageSigner.of(new PeerSecurity(othersPresent, othersPrevious, null));
+        MessageSigner one = MessageSigner.of(security(present, previous));
+        MessageSigner other = MessageSigner.of(security(othersPresent, othersPrevious));
 
         assertThat(other.isRequestSigned(IDENTITY, BODY, one.signRequest(IDENTITY, BODY)))
                 .isEqualTo(understood);
@@ -120,8 +120,16 @@ class MessageSignerTest {
     void aPreviousSecretNeedsAPresentOne() {
         assertThatIllegalArgumentException().isThrownBy(() -> new PeerSecurity(null, "old", null));
         assertThatIllegalArgumentException().isThrownBy(() -> new PeerSecurity(" ", null, null));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> PeerSecurity.sharedSecret("x"))
+                .withMessageContaining("less than 32 characters");
         assertThat(MessageSigner.of(PeerSecurity.NONE)).isNull();
-        assertThat(new PeerSecurity("new secret", "old secret", null).toString())
+        assertThat(new PeerSecurity("new secret".repeat(4), "old secret", null).toString())
                 .doesNotContain(" secret");
+    }
+
+    private static PeerSecurity security(String present, String previous) {
+        return new PeerSecurity(
+                present == null ? null : present.repeat(32), previous == null ? null : previous.repeat(32), null);
     }
 }

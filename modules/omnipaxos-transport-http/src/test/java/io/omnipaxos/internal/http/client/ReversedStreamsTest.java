@@ -452,7 +452,9 @@ class ReversedStreamsTest {
     void streamsFollowTheRotationOfASecret() throws Exception {
         start(patient(1, "old"));
         start(patient(2, "old"));
-        for (PeerSecurity next : List.of(new PeerSecurity("new", "old", null), PeerSecurity.sharedSecret("new"))) {
+        for (PeerSecurity next : List.of(
+                new PeerSecurity("new".repeat(32), "old".repeat(32), null),
+                PeerSecurity.sharedSecret("new".repeat(32)))) {
             for (long pid = 1; pid <= 2; pid++) {
                 pair.awaitStreams();
                 pair.assertBothLanesWork();

@@ -89,7 +89,7 @@ class PeerServerTlsTest {
 
     @Test
     void wherThereIsASecretTheCertificateAloneIsNotEnough() throws Exception {
-        PeerSecurity both = new PeerSecurity("a secret of some length", null, tlsOfTwo);
+        PeerSecurity both = new PeerSecurity("a secret of some length".repeat(2), null, tlsOfTwo);
         HttpTransport strict = Nodes.transport(settings(2, both), pid -> null);
         Inbox inbox = new Inbox();
         try (strict;
@@ -100,7 +100,8 @@ class PeerServerTlsTest {
             try (HttpTransport unsigned = to(address, PeerSecurity.mutualTls(tlsOfOne))) {
                 assertRefused(unsigned, "401: the request is not signed");
             }
-            try (HttpTransport signed = to(address, new PeerSecurity("a secret of some length", null, tlsOfOne))) {
+            try (HttpTransport signed =
+                    to(address, new PeerSecurity("a secret of some length".repeat(2), null, tlsOfOne))) {
                 signed.send(List.of(Nodes.heartbeat(1, 2, 5)));
                 assertThat(inbox.next()).isEqualTo(Nodes.heartbeat(1, 2, 5));
             }
