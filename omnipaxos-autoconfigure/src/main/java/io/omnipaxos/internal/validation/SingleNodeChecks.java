@@ -39,7 +39,8 @@ public final class SingleNodeChecks {
                         "For several replicas, set omnipaxos.mode=database, omnipaxos.peers or omnipaxos.join, and check the spelling of"
                                 + " OMNIPAXOS_ variables. For a single one, set omnipaxos.single-node=true, put omnipaxos.storage.directory"
                                 + " on a persistent volume, and stop the old instance before the new one starts (on Kubernetes, with the"
-                                + " strategy Recreate). If nothing needs to outlast a restart, omnipaxos.storage.type=memory replaces the volume."));
+                                + " strategy Recreate). If nothing needs to outlast a restart, omnipaxos.storage.type=memory replaces the volume."
+                                + " A process that a script has left in the background, as with 'java ... &', counts as deployed too."));
     }
 
     /** Warns if something suggests that such a node is one of several. */

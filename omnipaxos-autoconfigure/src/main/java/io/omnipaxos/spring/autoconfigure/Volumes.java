@@ -11,9 +11,10 @@ final class Volumes {
 
     private static final int MOUNT_POINT = 4;
 
-    /** The last is where containerd keeps a volume that only the image declares. */
+    /** The last two are where containerd, Docker and Podman keep a volume without a name, such as one that only the image declares. */
     private static final Pattern EPHEMERAL = Pattern.compile(
-            " - (tmpfs|overlay|fuse.fuse-overlayfs) |kubernetes.io~empty-dir|io.containerd.grpc.v1.cri/containers/");
+            " - (tmpfs|overlay|fuse.fuse-overlayfs) |kubernetes.io~empty-dir|io.containerd.grpc.v1.cri/containers/"
+                    + "|/volumes/[0-9a-f]{64}/_data");
 
     private Volumes() {}
 

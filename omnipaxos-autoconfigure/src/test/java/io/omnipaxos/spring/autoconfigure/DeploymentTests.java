@@ -2,14 +2,18 @@ package io.omnipaxos.spring.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
 import io.omnipaxos.fixtures.FreePorts;
 import io.omnipaxos.http.authentication.PeerSecurity;
+import io.omnipaxos.internal.binding.StorageDirectory;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -65,6 +69,16 @@ class DeploymentTests {
                         .hasMessageContaining("is not on a persistent volume"));
 
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void aMissingDirectoryBeyondAsciiIsRefusedWithTheCause() throws IOException {
+        assumeTrue(Charset.forName(System.getProperty("sun.jnu.encoding")).equals(StandardCharsets.UTF_8));
+        Files.createDirectory(directory.resolve("donn\u00e9es"));
+
+        assertThat(StorageDirectory.fault(directory + "/donn\u00c3\u00a9es/log"))
+                .contains("ISO-8859-1");
+        assertThat(StorageDirectory.fault(directory + "/donn\u00e9es/log")).isNull();
     }
 
     @Test
@@ -125,19 +139,28 @@ class DeploymentTests {
             /usr/lib/systemd/systemd --system                       | true
             /usr/bin/dash -c start                                  | true
             /sbin/docker-init,/bin/busybox start.sh                 | true
+            /sbin/docker-init,/usr/bin/tini --                      | true
+            /usr/bin/dash start.sh,runuser -u app                   | true
+            /usr/bin/dash -c a-long-script ...,/usr/sbin/runuser    | true
+            /sbin/init,/usr/bin/bash,/usr/bin/sudo                  | false
             /usr/bin/bash                                           | false
             /sbin/init,/usr/sbin/sshd,/usr/bin/bash -l              | false
             /sbin/init,/usr/bin/zsh,/usr/bin/bash start.sh          | false
             /sbin/launchd,/Applications/IDE.app/Contents/MacOS/ide  | false
             """)
-    void onlyScriptsMayLieBetweenProcessOneAndADeployedProcess(String ancestors, boolean deployed) {
+    void onlyScriptsAndLaunchersMayLieBetweenProcessOneAndADeployedProcess(String ancestors, boolean deployed) {
         ProcessHandle last = null;
         long pid = 0;
         for (String line : StringUtils.tokenizeToStringArray(ancestors + ",/usr/bin/java -jar app.jar", ",")) {
             String[] words = line.split(" ", -1);
             ProcessHandle.Info info = mock();
-            given(info.command()).willReturn(Optional.of(words[0]));
-            given(info.arguments()).willReturn(Optional.of(Arrays.copyOfRange(words, 1, words.length)));
+            // Without a path, it stands for the process of another user.
+            given(info.command()).willReturn(Optional.of(words[0]).filter(command -> command.startsWith("/")));
+            given(info.commandLine()).willReturn(Optional.of(line));
+            // The JDK omits arguments that exceed a page.
+            given(info.arguments())
+                    .willReturn(Optional.of(Arrays.copyOfRange(words, 1, words.length))
+                            .filter(_ -> !line.endsWith("...")));
             ProcessHandle process = mock();
             given(process.info()).willReturn(info);
             given(process.pid()).willReturn(++pid);
