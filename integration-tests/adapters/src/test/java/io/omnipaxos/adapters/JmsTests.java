@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
@@ -31,6 +32,7 @@ import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
 import org.springframework.jms.config.JmsListenerEndpointRegistry;
 import org.springframework.jms.config.SimpleJmsListenerContainerFactory;
+import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.SessionAwareMessageListener;
@@ -118,6 +120,21 @@ class JmsTests extends BrokerContract {
 
             await().untilAsserted(() -> assertThat(Inbox.messages()).containsExactly("next"));
         });
+    }
+
+    @Test
+    void connectionFactoryThatCachesConsumersFailsTheStartup() {
+        Applications.withTestLeadership(Infrastructure.class, Orders.class)
+                .withBean(BeanPostProcessor.class, () -> new BeanPostProcessor() {
+                    @Override
+                    public Object postProcessAfterInitialization(Object bean, String name) {
+                        if (bean instanceof DefaultJmsListenerContainerFactory factory) {
+                            factory.setConnectionFactory(new CachingConnectionFactory(connections));
+                        }
+                        return bean;
+                    }
+                })
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("caches consumers"));
     }
 
     private static DefaultJmsListenerContainerFactory factory() {

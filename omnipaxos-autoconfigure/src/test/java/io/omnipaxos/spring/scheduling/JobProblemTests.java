@@ -187,16 +187,14 @@ class JobProblemTests {
     }
 
     @Test
-    void aBeanThatSpringHasNotScheduledIsNamed(CapturedOutput output) {
+    void aBeanThatSpringHasNotScheduledFailsTheStartup() {
         node().withUserConfiguration(Scheduling.class)
                 .withBean("billing", Billing.class)
                 .withBean("once", Once.class)
                 .withBean("scheduler", SchedulerWithJob.class)
-                .run(context -> assertThat(output.getAll().lines())
-                        .filteredOn(line -> line.contains("has not become a job"))
-                        .singleElement()
-                        .asString()
-                        .contains("WARN", "purge of the bean 'scheduler'"));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("purge of the bean 'scheduler' has not become a job"));
     }
 
     @Test

@@ -4,6 +4,8 @@ import io.omnipaxos.internal.adapters.LeaderOnlyEndpoints.Handlers;
 import io.omnipaxos.internal.lifecycle.LifecycleGroup;
 import io.omnipaxos.internal.lifecycle.Member;
 import io.omnipaxos.internal.reflection.NonPublicMember;
+import io.omnipaxos.spring.OmniPaxosStartupException;
+import io.omnipaxos.spring.StartupFault;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
@@ -60,10 +62,10 @@ public final class JmsContainers implements JmsListenerConfigurer {
         AbstractMessageListenerContainer container = (AbstractMessageListenerContainer) component;
         if (container.getConnectionFactory() instanceof CachingConnectionFactory caching
                 && caching.isCacheConsumers()) {
-            LOGGER.warn(
-                    "The connection factory of {} caches consumers, so a former leader keeps its prefetched messages. Use the"
-                            + " target connection factory, or set cacheConsumers to false",
-                    description);
+            throw new OmniPaxosStartupException(List.of(new StartupFault(
+                    "The connection factory of " + description
+                            + " caches consumers, so a former leader would keep its prefetched messages",
+                    "Use the target connection factory for the listener, or set cacheConsumers to false.")));
         }
         if (container instanceof SimpleMessageListenerContainer) {
             NonPublicMember.JMS_CONSUMERS.require(container, description);

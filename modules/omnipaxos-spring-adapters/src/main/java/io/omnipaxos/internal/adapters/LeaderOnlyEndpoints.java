@@ -15,8 +15,6 @@ import java.util.function.Function;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -27,8 +25,6 @@ import org.springframework.context.SmartLifecycle;
  * shape, and only their registration step sees an endpoint together with its container.
  */
 public final class LeaderOnlyEndpoints {
-
-    private static final Logger LOGGER = LoggerFactory.getLogger(LeaderOnlyEndpoints.class);
 
     private final LeaderOnlyRules rules = new LeaderOnlyRules();
     private final LeaderLifecycles lifecycles;
@@ -109,7 +105,12 @@ public final class LeaderOnlyEndpoints {
             return () -> {};
         }
         if (!AutoStartup.disable(container)) {
-            LOGGER.warn("Automatic startup of {} cannot be disabled; followers may receive messages", description);
+            throw new OmniPaxosStartupException(
+                    List.of(
+                            new StartupFault(
+                                    "The automatic startup of " + description
+                                            + " cannot be disabled, so followers would receive messages",
+                                    "Give its class a public setAutoStartup(boolean), or start and stop it in @OnLeaderElected and @OnLeaderRevoked methods.")));
         }
         lifecycles.contextStarts().excludeContainer(registry, container, description);
         LifecycleGroup group = lifecycles.group(name, description);

@@ -24,15 +24,12 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -176,16 +173,12 @@ class PropagationTests {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void recurringTaskThatKeepsAnEarlierTokenIsReportedOnce(CapturedOutput output) {
+    void recurringTaskThatKeepsAnEarlierTokenIsRefusedInsteadOfSkipped() {
         leadership.elect();
         Runnable tick = leadership.call(token -> WorkContext.current().wrap(worker::skippable));
         leadership.elect();
 
-        tick.run();
-        tick.run();
-
-        assertThat(output.getAll()).containsOnlyOnce("Skipped Worker.skippable() although this node leads");
+        assertThatThrownBy(tick::run).hasMessageContaining("start it within WorkContext.empty().wrap");
     }
 
     @Test

@@ -72,23 +72,22 @@ final class LeaderOnlyRefusals {
                             + " clustered, so each run is already assigned to one node: remove @LeaderOnly from the job",
                     null);
         }
-        if (!byTimer && call.method().otherwiseFor(arguments) != Otherwise.SKIP) {
+        // A recurring task with an earlier token would otherwise be skipped on all nodes, for good.
+        boolean isStale = refusal.reason == Reason.EARLIER_TOKEN;
+        if (!byTimer && (isStale || call.method().otherwiseFor(arguments) != Otherwise.SKIP)) {
             calls.get().add(Outcome.REJECTED);
             NotLeaderException rejected = new NotLeaderException(
-                    method + " runs on the leader only: " + message,
+                    method + " runs on the leader only: " + message
+                            + (isStale
+                                    ? ". If the caller is a recurring task, such as a Flux.interval or a polling loop, start it"
+                                            + " within WorkContext.empty().wrap(...), or stop it when the leadership ends"
+                                    : ""),
                     refusal.refused.leader().orElse(null));
             rejected.initCause(refusal.refused);
             throw rejected;
         }
         calls.get().add(Outcome.SKIPPED);
         LOGGER.debug("Skipped {}: {}", method, message);
-        if (!byTimer && refusal.reason == Reason.EARLIER_TOKEN && isDue("earlier", method)) {
-            LOGGER.warn(
-                    "Skipped {} although this node leads, because its caller has the token of an earlier leadership. If the"
-                            + " caller is a recurring task, such as a Flux.interval or a polling loop, it is skipped each time:"
-                            + " start it within WorkContext.empty().wrap(...), or stop it when the leadership ends",
-                    method);
-        }
     }
 
     void warnOfCallByKey(String method, String job) {
