@@ -158,6 +158,7 @@ class DatabaseConfiguration {
                         .open(
                                 omniPaxosNodeSettings.clusterId(),
                                 defaultCluster.applicationName(),
+                                defaultCluster.isNamed(),
                                 defaultCluster.isUsed(),
                                 omniPaxosNodeSettings.leaseDuration()),
                 omniPaxosDerivedSettings.ownAdvertisedUrl(),

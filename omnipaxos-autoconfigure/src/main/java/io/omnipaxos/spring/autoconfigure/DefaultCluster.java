@@ -25,7 +25,11 @@ record DefaultCluster(ApplicationContext context) {
 
     /** Whether another application in the same package would pass for this one. */
     boolean isUsedWithoutName() {
-        return isUsed() && isUnset("spring.application.name");
+        return isUsed() && !isNamed();
+    }
+
+    boolean isNamed() {
+        return !isUnset("spring.application.name");
     }
 
     private boolean isUnset(String property) {

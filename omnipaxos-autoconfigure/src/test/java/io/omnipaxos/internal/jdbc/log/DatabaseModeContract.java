@@ -28,8 +28,11 @@ import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,12 +52,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -136,7 +142,7 @@ abstract class DatabaseModeContract {
     void statementsHaveTheConditionsThatTheSimulationAssumes() {
         LogDatabase database =
                 new LogDatabase(new DriverManagerDataSource(url()), prefix, SchemaInitialization.ALWAYS, null);
-        try (LogTables tables = database.open("a", "app", true, Duration.ofSeconds(30))) {
+        try (LogTables tables = database.open("a", "app", false, true, Duration.ofSeconds(30))) {
             tables.insertCluster(new ClusterRow(7, SnapshotKey.NONE));
             tables.insertCluster(new ClusterRow(8, SnapshotKey.NONE));
             tables.insertSession(new SessionRow(1, 2, Long.MAX_VALUE));
@@ -170,11 +176,35 @@ abstract class DatabaseModeContract {
     }
 
     @Test
+    void statementsOfTheReplicaPassNoProxyOfTheApplication() {
+        List<String> traced = new CopyOnWriteArrayList<>();
+        DataSource tracing = new DelegatingDataSource(new DriverManagerDataSource(url())) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection target = super.getConnection();
+                return (Connection) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {Connection.class}, (_, method, arguments) -> {
+                            traced.add(method.getName());
+                            return AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+                        });
+            }
+        };
+        LogDatabase database = new LogDatabase(tracing, prefix, SchemaInitialization.ALWAYS, null);
+        try (LogTables tables = database.open("a", "app", false, true, Duration.ofSeconds(30))) {
+            tables.insertCluster(new ClusterRow(7, SnapshotKey.NONE));
+            traced.clear();
+
+            assertThat(tables.poll(0, 0).rows()).isEmpty();
+            assertThat(traced).doesNotContain("prepareStatement");
+        }
+    }
+
+    @Test
     void slotStatementsHaveTheConditionsThatTheSimulationAssumes() {
         LogDatabase database =
                 new LogDatabase(new DriverManagerDataSource(url()), prefix, SchemaInitialization.ALWAYS, null);
-        try (LogTables tables = database.open("a", "app", true, Duration.ofSeconds(30));
-                LogTables otherCluster = database.open("b", "app", true, Duration.ofSeconds(30))) {
+        try (LogTables tables = database.open("a", "app", false, true, Duration.ofSeconds(30));
+                LogTables otherCluster = database.open("b", "app", false, true, Duration.ofSeconds(30))) {
             SlotTable<LogTables.Poll> slots = tables.slots();
             Slot first = new Slot(1, -1, 50, 7, 8, false, "\ud800");
             Slot last = new Slot(Slot.COUNT - 1, Long.MIN_VALUE, 60, 7, 8, false, "ü".repeat(Slot.MAX_KEY_LENGTH));
@@ -448,14 +478,18 @@ abstract class DatabaseModeContract {
                 .contains("value");
     }
 
-    @Test
-    void aClusterIdThatIsAddedInARollingUpdateIsRefused() {
-        Instance running = start("spring.application.name=shop", "omnipaxos.cluster-id=omnipaxos");
+    @ParameterizedTest
+    @CsvSource({"omnipaxos, shop-prod, false", "shop, omnipaxos, false", "shop, shop-eu, true"})
+    void anotherClusterIdOfOneApplicationIsRefused(String first, String second, boolean hasStopped) {
+        Instance running = start("spring.application.name=shop", "omnipaxos.cluster-id=" + first);
         running.awaitToken();
+        if (hasStopped) {
+            running.context().close();
+        }
 
-        assertThat(faultOf("spring.application.name=shop", "omnipaxos.cluster-id=shop-prod")
-                        .description())
-                .contains("would have a second leader");
+        assertThat(faultOf("spring.application.name=shop", "omnipaxos.cluster-id=" + second)
+                        .action())
+                .contains("Set omnipaxos.cluster-id=" + first);
         assertThat(start("spring.application.name=shop-staging", "omnipaxos.cluster-id=staging")
                         .awaitToken())
                 .isPositive();

@@ -134,8 +134,8 @@ class H2DatabaseModeTests extends DatabaseModeContract {
         SpringProperties.setProperty(property, "onRefresh");
         try {
             LogDatabase database = bean.get();
-            ThrowingCallable open = () ->
-                    database.open("a", "app", true, Duration.ofSeconds(30)).close();
+            ThrowingCallable open = () -> database.open("a", "app", false, true, Duration.ofSeconds(30))
+                    .close();
             assertThatThrownBy(open).hasMessageContaining("cannot connect");
 
             jdbc().execute("SELECT 1");

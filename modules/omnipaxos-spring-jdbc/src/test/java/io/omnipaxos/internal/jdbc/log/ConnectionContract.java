@@ -153,7 +153,7 @@ abstract class ConnectionContract {
     }
 
     LogTables open(LogDatabase database, Duration lease) {
-        return closeLater(database.open("a", "app", true, lease));
+        return closeLater(database.open("a", "app", false, true, lease));
     }
 
     /** Returns tables that have a cluster and a connection. */
@@ -259,7 +259,7 @@ abstract class ConnectionContract {
     @Test
     void startupKeepsTheSchemaThatAProxySetsOnEachConnectionOnlyIfItHasTheCluster() {
         String schema = createTenantWithTheSameTables();
-        closeLater(database(unpooled(server().port())).open("other", "other", true, LONG_LEASE))
+        closeLater(database(unpooled(server().port())).open("other", "other", false, true, LONG_LEASE))
                 .insertCluster(CLUSTER);
         DataSource proxy = preparing(hikari(server().port(), 2), connection -> useSchema(connection, schema));
         assertThatExceptionOfType(OmniPaxosStartupException.class)
