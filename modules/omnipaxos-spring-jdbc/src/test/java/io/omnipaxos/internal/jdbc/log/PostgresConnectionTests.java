@@ -193,7 +193,7 @@ class PostgresConnectionTests extends ConnectionContract {
     }
 
     private LogTables listening(DataSource dataSource, String cluster, Runnable task) {
-        LogTables tables = closeLater(database(dataSource).open(cluster, "app", true, LONG_LEASE));
+        LogTables tables = closeLater(database(dataSource).open(cluster, "app", false, true, LONG_LEASE));
         tables.onPollRequest(task);
         tables.insertCluster(CLUSTER);
         return tables;
@@ -380,7 +380,7 @@ class PostgresConnectionTests extends ConnectionContract {
         LogDatabase database = database(pool);
         pool.getHikariPoolMXBean().softEvictConnections();
 
-        try (LogTables tables = database.open("a", "app", true, LONG_LEASE)) {
+        try (LogTables tables = database.open("a", "app", false, true, LONG_LEASE)) {
             tables.insertCluster(CLUSTER);
         }
 
