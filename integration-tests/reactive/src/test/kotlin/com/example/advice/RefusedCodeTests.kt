@@ -49,7 +49,7 @@ class RefusedCodeTests {
         mapOf(
             FinalClass::class to "kotlin-spring",
             SuspendingFlow::class to "remove the modifier suspend",
-            FencedFunction::class to "blocking method of another bean",
+            FencedFunction::class to "Remove fenced = true",
             SuspendingMigration::class to "runBlocking(WorkContextElement())",
             TaskWithResult::class to "result Unit",
             EndlessTask::class to "result Unit",
@@ -60,7 +60,7 @@ class RefusedCodeTests {
     @Test
     fun `a fenced task is refused beside reactive transactions`() {
         assertThat(faults(runner.withBean(FencedTask::class.java).withBean(FakeReactiveTransactions::class.java)))
-            .contains("ReactiveTransactionManager", "blocking method of another bean")
+            .contains("ReactiveTransactionManager", "Remove fenced = true")
     }
 
     @Test

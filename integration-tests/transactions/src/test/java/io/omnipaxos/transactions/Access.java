@@ -1,5 +1,6 @@
 package io.omnipaxos.transactions;
 
+import io.omnipaxos.internal.fencing.DataSourceProxies;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -60,14 +61,19 @@ enum Access {
     }
 
     Client connect(DataSource pool, DataSource ofTenant, String url) {
-        DataSource source = routes() ? router(pool, ofTenant) : pool;
+        DataSource source = routes() ? asBean(router(pool, ofTenant)) : pool;
         return switch (this) {
             case JDBC_TEMPLATE, ROUTING -> jdbc(source);
-            case LAZY_PROXY, LAZY_PROXY_WITH_ROUTING -> jdbc(new LazyConnectionDataSourceProxy(source));
+            case LAZY_PROXY, LAZY_PROXY_WITH_ROUTING -> jdbc(asBean(new LazyConnectionDataSourceProxy(source)));
             case JPA, DELAYED_JPA, DELAYED_JPA_WITH_ROUTING -> jpa(source);
             case MYBATIS -> myBatis(source);
             case JOOQ -> jooq(source, url);
         };
+    }
+
+    /** The clients are built before their context, which would give each data source this proxy. */
+    static DataSource asBean(DataSource source) {
+        return (DataSource) DataSourceProxies.inPlaceOf("dataSource", source);
     }
 
     private static DataSource router(DataSource pool, DataSource ofTenant) {

@@ -94,7 +94,7 @@ final class Application implements AutoCloseable {
         String url = database.url(schema, stack.work() == Work.JOINS_CALLER);
         Pool.Started started = stack.pool().start(url, !stack.access().delaysJpa());
         pools.add(started);
-        return started.source();
+        return Access.asBean(started.source());
     }
 
     private ConfigurableApplicationContext start(Class<?>[] otherBeans) {
@@ -143,9 +143,9 @@ final class Application implements AutoCloseable {
         join(step, threads);
     }
 
-    /** Calls a step within the leader task. */
+    /** Calls a step within the leader task or the elected callback. */
     void callInTask(Runnable step) {
-        join(step, ((Work.FencedTask) annotated())::submit);
+        join(step, ((Work.Runner) annotated())::submit);
     }
 
     private static void join(Runnable step, Executor executor) {

@@ -31,7 +31,15 @@ final class Stacks {
             new Stack(Work.SINGLE_STATEMENT, Access.JDBC_TEMPLATE, Pool.HIKARI, VIRTUAL, POSTGRESQL),
             new Stack(Work.SINGLE_STATEMENT, Access.JPA, Pool.TOMCAT, PLATFORM, POSTGRESQL),
             new Stack(Work.SINGLE_STATEMENT, Access.ROUTING, Pool.DRUID_WITH_WALL, PLATFORM, MARIADB),
-            new Stack(Work.SINGLE_STATEMENT, Access.LAZY_PROXY, Pool.HIKARI, VIRTUAL, MARIADB));
+            new Stack(Work.SINGLE_STATEMENT, Access.LAZY_PROXY, Pool.HIKARI, VIRTUAL, MARIADB),
+            new Stack(Work.SINGLE_STATEMENT, Access.MYBATIS, Pool.HIKARI, PLATFORM, POSTGRESQL),
+            new Stack(Work.SINGLE_STATEMENT, Access.MYBATIS, Pool.TOMCAT, VIRTUAL, MARIADB),
+            new Stack(Work.SINGLE_STATEMENT, Access.JOOQ, Pool.DRUID_WITH_WALL, VIRTUAL, POSTGRESQL),
+            new Stack(Work.SINGLE_STATEMENT, Access.JOOQ, Pool.HIKARI, PLATFORM, MARIADB),
+            new Stack(Work.ELECTED_CALLBACK, Access.JPA, Pool.HIKARI, PLATFORM, POSTGRESQL),
+            new Stack(Work.ELECTED_CALLBACK, Access.JDBC_TEMPLATE, Pool.HIKARI, PLATFORM, MARIADB),
+            new Stack(Work.MONO, Access.JDBC_TEMPLATE, Pool.HIKARI, PLATFORM, POSTGRESQL),
+            new Stack(Work.MONO, Access.JPA, Pool.HIKARI, PLATFORM, MARIADB));
 
     private Stacks() {}
 

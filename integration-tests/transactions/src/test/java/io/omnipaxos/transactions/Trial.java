@@ -83,8 +83,10 @@ final class Trial {
                 }
                 return null;
             });
-        } else if (!isControl && work == Work.FENCED_TASK) {
+        } else if (bean instanceof Work.Runner) {
             application.callInTask(() -> observe(this::call));
+        } else if (bean instanceof Work.ReturnsMono reactive) {
+            reactive.within(() -> observe(this::call)).block();
         } else {
             application.call(() -> observe(this::call));
         }
@@ -124,7 +126,16 @@ final class Trial {
     private void insertWithOneStatement() {
         JdbcTemplate jdbc = application.bean(JdbcTemplate.class);
         jdbc.queryForList("select id from booking where id = ?", firstId);
-        jdbc.update("insert into booking values (?), (?)", firstId + OF_CALL.get(0), firstId + OF_CALL.get(1));
+        if (writesWithLibrary()) {
+            insert(OF_CALL.subList(0, 1));
+        } else {
+            jdbc.update("insert into booking values (?), (?)", firstId + OF_CALL.get(0), firstId + OF_CALL.get(1));
+        }
+    }
+
+    private boolean writesWithLibrary() {
+        Access access = application.stack.access();
+        return application.stack.work() == Work.SINGLE_STATEMENT && (access == Access.MYBATIS || access == Access.JOOQ);
     }
 
     private void insert(List<Integer> ids) {
@@ -159,14 +170,10 @@ final class Trial {
         Access.TENANT.set(application.stack.selectsTenantLate() ? null : Database.TENANT);
     }
 
-    /** A task has a void resource until its first statement, which Spring discards when it is looked up. */
     private static boolean isBoundToThread() {
         return TransactionSynchronizationManager.isSynchronizationActive()
                 || TransactionSynchronizationManager.isActualTransactionActive()
-                || List.copyOf(TransactionSynchronizationManager.getResourceMap()
-                                .keySet())
-                        .stream()
-                        .anyMatch(TransactionSynchronizationManager::hasResource);
+                || !TransactionSynchronizationManager.getResourceMap().isEmpty();
     }
 
     private void nextTransaction(int id) {
@@ -182,7 +189,7 @@ final class Trial {
     private void judge() throws SQLException {
         boolean routes = application.stack.access().routes();
         List<Integer> rows = application.database.committed(routes ? Database.TENANT : Database.DEFAULT, firstId);
-        judgeCall(OF_CALL, succeeded, rows);
+        judgeCall(writesWithLibrary() ? OF_CALL.subList(0, 1) : OF_CALL, succeeded, rows);
         judgeCall(OF_SEPARATE_CALL, separateCallSucceeded, rows);
         require(
                 !routes

@@ -2,6 +2,7 @@ package io.omnipaxos.transactions;
 
 import io.omnipaxos.spring.Exclusive;
 import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.OnLeaderElected;
 import io.omnipaxos.spring.Unfenced;
 import io.omnipaxos.spring.WhileLeader;
 import java.util.concurrent.BlockingQueue;
@@ -9,6 +10,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** The kinds of work. The bean of each extends {@link Plain}, which is the control, and only adds annotations. */
 enum Work {
@@ -23,8 +26,10 @@ enum Work {
     BARE_JOINS_CALLER(BareLock.class),
     /** Is called after the commit of another transaction. */
     BARE_FOLLOWS_CALLER(BareLock.class),
-    /** Reads and writes with the {@code JdbcTemplate} bean, outside any transaction. */
-    SINGLE_STATEMENT(BareLock.class);
+    /** Reads and writes outside any transaction, with MyBatis, jOOQ or else the {@code JdbcTemplate} bean. */
+    SINGLE_STATEMENT(BareLock.class),
+    ELECTED_CALLBACK(ElectedCallback.class),
+    MONO(ReturnsMono.class);
 
     static final String JOB = "book";
     private static final String NEVER = "0 0 2 29 2 *";
@@ -40,12 +45,19 @@ enum Work {
     }
 
     boolean isStrict() {
-        return this != UNFENCED_JOB && bean != BareJob.class && bean != BareLock.class;
+        return bean == FencedJob.class
+                || bean == FencedLock.class
+                || bean == FencedTask.class
+                || bean == FencedPart.class;
     }
 
     /** The others differ from these only in a few stacks. */
     boolean isTriedInAllPairs() {
-        return this != BARE_JOINS_CALLER && this != BARE_FOLLOWS_CALLER && this != SINGLE_STATEMENT;
+        return this != BARE_JOINS_CALLER
+                && this != BARE_FOLLOWS_CALLER
+                && this != SINGLE_STATEMENT
+                && this != ELECTED_CALLBACK
+                && this != MONO;
     }
 
     static class Plain {
@@ -131,7 +143,8 @@ enum Work {
         }
     }
 
-    static class FencedTask extends Plain {
+    /** Runs the steps of a test within its guarded work. */
+    abstract static class Runner extends Plain {
 
         private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
 
@@ -139,11 +152,39 @@ enum Work {
             steps.add(step);
         }
 
-        @WhileLeader(fenced = true)
         public void loop() throws InterruptedException {
             while (!Thread.currentThread().isInterrupted()) {
                 steps.take().run();
             }
+        }
+    }
+
+    static class FencedTask extends Runner {
+
+        @Override
+        @WhileLeader(fenced = true)
+        public void loop() throws InterruptedException {
+            super.loop();
+        }
+    }
+
+    static class ElectedCallback extends Runner {
+
+        @OnLeaderElected
+        public void elected() {
+            try {
+                loop();
+            } catch (InterruptedException shutdown) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    static class ReturnsMono extends Plain {
+
+        @LeaderOnly
+        public Mono<Void> within(Runnable step) {
+            return Mono.<Void>fromRunnable(step).subscribeOn(Schedulers.boundedElastic());
         }
     }
 

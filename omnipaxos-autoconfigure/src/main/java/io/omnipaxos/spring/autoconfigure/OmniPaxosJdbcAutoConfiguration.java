@@ -1,5 +1,6 @@
 package io.omnipaxos.spring.autoconfigure;
 
+import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.jdbc.FencingToken;
@@ -33,7 +34,7 @@ public final class OmniPaxosJdbcAutoConfiguration {
             ObjectProvider<JdbcTemplate> applicationTemplate) {
         JdbcTemplate template = applicationTemplate.getIfUnique();
         // The application's template has its query timeout, but may be for another database.
-        if (template == null || template.getDataSource() != dataSource) {
+        if (template == null || Pools.bare(template.getDataSource()) != Pools.bare(dataSource)) {
             template = new JdbcTemplate(dataSource);
         }
         return new FencingToken(

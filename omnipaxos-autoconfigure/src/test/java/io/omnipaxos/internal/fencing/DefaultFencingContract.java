@@ -142,6 +142,17 @@ abstract class DefaultFencingContract {
                                 .param("id", 1)
                                 .update()),
                 Named.of(
+                        "client with a timeout",
+                        () -> JdbcClient.create(jdbc)
+                                .sql(insert)
+                                .withQueryTimeout(30)
+                                .update()),
+                Named.of("template that is no bean", () -> new JdbcTemplate(jdbc.getDataSource()).update(insert)),
+                Named.of(
+                        "manager that is no bean",
+                        () -> new TransactionTemplate(new JdbcTransactionManager(jdbc.getDataSource()))
+                                .executeWithoutResult(_ -> jdbc.update(insert))),
+                Named.of(
                         "simple insert",
                         () -> new SimpleJdbcInsert(jdbc).withTableName("note").execute(Map.of("id", 1))));
     }
@@ -158,6 +169,42 @@ abstract class DefaultFencingContract {
 
         work.leader(write);
         assertThat(notes()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commit", "auto-commit", "SQL"})
+    void transactionOfPlainJdbcIsVerifiedByItsCommit(String end) {
+        assertThatExceptionOfType(StaleTokenException.class)
+                .isThrownBy(() -> work.leader(() -> jdbc.execute((Connection connection) -> {
+                    try (Statement statement = connection.createStatement()) {
+                        connection.setAutoCommit(false);
+                        statement.execute("insert into note values (1)");
+                        connection.commit();
+                        statement.execute("insert into note values (2)");
+                        successorReads();
+                        switch (end) {
+                            case "commit" -> connection.commit();
+                            case "auto-commit" -> connection.setAutoCommit(true);
+                            default -> statement.execute("commit");
+                        }
+                    }
+                    return null;
+                })));
+
+        assertThat(notes()).containsExactly(1);
+    }
+
+    @Test
+    void transactionThatSqlHasBegunIsNotCommittedByItsWrite() {
+        work.leader(() -> jdbc.execute((Statement statement) -> {
+            for (String sql :
+                    List.of("begin", "insert into note values (1)", "rollback", "insert into note values (2)")) {
+                statement.execute(sql);
+            }
+            return null;
+        }));
+
+        assertThat(notes()).containsExactly(2);
     }
 
     @Test
@@ -249,7 +296,7 @@ abstract class DefaultFencingContract {
     }
 
     @SuppressWarnings("try")
-    private void withBoundLock(Runnable body) {
+    void withBoundLock(Runnable body) {
         try (FencedLock lock = TransactionalLocks.of(locks, Fencing.of(context))
                         .tryLock("bound")
                         .orElseThrow();

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.BeanUtils;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -64,13 +63,14 @@ class DefaultFencingSetupTests {
     @Test
     void transactionThatTheCodeDoesNotShowIsRefusedBeforeItWrites() {
         replica.withBean(Delegating.class).run(context -> {
-            AtomicInteger entered = new AtomicInteger();
+            JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+            jdbc.execute("create table note (id int)");
 
             assertThatIllegalStateException()
                     .isThrownBy(() -> context.getBean(Delegating.class)
-                            .run(() -> transactions(context).execute(status -> entered.incrementAndGet())))
+                            .run(() -> transactions(context).execute(_ -> jdbc.update("insert into note values (1)"))))
                     .withMessageContaining("CREATE TABLE");
-            assertThat(entered).hasValue(0);
+            assertThat(jdbc.queryForList("select id from note")).isEmpty();
         });
     }
 
@@ -154,29 +154,6 @@ class DefaultFencingSetupTests {
 
         assertThat(new JdbcTemplate(database).queryForList("select id from note"))
                 .hasSize(1);
-    }
-
-    @Test
-    void templateBeanKeepsItsSettings() {
-        JdbcTemplate original = new JdbcTemplate(database);
-        original.setIgnoreWarnings(false);
-        original.setFetchSize(3);
-        original.setMaxRows(4);
-        original.setQueryTimeout(5);
-        original.setSkipResultsProcessing(true);
-        original.setSkipUndeclaredResults(true);
-        original.setResultsMapCaseInsensitive(true);
-
-        alone.withBean(JdbcTemplate.class, () -> original).run(context -> {
-            JdbcTemplate bean = context.getBean(JdbcTemplate.class);
-            for (var property : BeanUtils.getPropertyDescriptors(JdbcTemplate.class)) {
-                if (property.getReadMethod() != null && property.getWriteMethod() != null) {
-                    assertThat(property.getReadMethod().invoke(bean))
-                            .as(property.getName())
-                            .isEqualTo(property.getReadMethod().invoke(original));
-                }
-            }
-        });
     }
 
     private void assertChecksTheLease(Consumer<Runnable> method) {

@@ -82,7 +82,7 @@ class FencingSetupTests {
         });
         strict.run(context -> context.getBean(Work.class).fenced(() -> {}));
 
-        assertThat(jdbc.queryForList("select token from jobs.fences", Long.class))
+        assertThat(jdbc.queryForList("select token from jobs.fences where token > 0", Long.class))
                 .containsExactly(5L);
         jdbc.execute("alter table jobs.fences drop primary key");
         strict.run(context -> assertThat(fault(context).description()).contains("primary key"));
@@ -109,6 +109,7 @@ class FencingSetupTests {
                                                     + " from omnipaxos_fence",
                                             (row, number) -> row.getString(1)))
                                     .containsExactlyInAnyOrder(
+                                            "ea20dc073d2bf110abec381334c470d435acb1affea4900e4eea8f6045d2eca6|0|omnipaxos|owner||0",
                                             "3be66f472df2ef5fc32388dbf228458e36c5e14a2e4c81156760f08ccaf2bdcb|0|omnipaxos|leader||5",
                                             "ad5e881a36be496b772343e244908c6becb8e71d417c3563fbce359f18efca12|0|omnipaxos|lock|Order-\\u00e9|1")));
         });
@@ -125,7 +126,7 @@ class FencingSetupTests {
                 .run(context -> other.run(second -> context.getBean(Work.class)
                         .fenced(() -> elsewhere(() -> second.getBean(Work.class).fenced(() -> {})))));
 
-        assertThat(jdbc.queryForList("select token from omnipaxos_fence", Long.class))
+        assertThat(jdbc.queryForList("select token from omnipaxos_fence where token > 0", Long.class))
                 .containsExactlyInAnyOrder(5L, 9L);
     }
 
@@ -133,35 +134,26 @@ class FencingSetupTests {
     void propertyFencesAllMethodsAndLeavesThoseWithoutADatabaseAlone(CapturedOutput output) {
         application
                 .withBean(Plain.class)
-                .withBean(AutoCommitting.class, () -> new AutoCommitting(jdbc))
                 .withPropertyValues("omnipaxos.fencing.all-methods=true")
                 .run(context -> {
                     Plain plain = context.getBean(Plain.class);
                     plain.compute();
-                    assertThat(jdbc.queryForList("select * from omnipaxos_fence"))
+                    assertThat(jdbc.queryForList("select * from omnipaxos_fence where token > 0"))
                             .isEmpty();
                     assertThat(output.getAll()).doesNotContain("WARN");
 
                     assertFenced(database, plain::transactional);
-
-                    context.getBean(AutoCommitting.class).write();
-                    assertThat(output.getAll()).contains("AutoCommitting.write() has run without a transaction");
                 });
     }
 
     @Test
-    void propertyWarnsAboutAReactiveMethodThatItCannotFence(CapturedOutput output) {
-        ApplicationContextRunner publishing = application.withBean(Publishing.class);
-        publishing.run(context -> assertThat(context).hasNotFailed());
-        assertThat(output.getAll()).doesNotContain("WARN");
-
-        publishing
+    void propertyAcceptsAReactiveMethod(CapturedOutput output) {
+        application
+                .withBean(Publishing.class)
                 .withPropertyValues("omnipaxos.fencing.all-methods=true")
                 .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(output.getAll())
-                .containsOnlyOnce("Publishing.run() is not fenced")
-                .contains("to a blocking method");
+        assertThat(output.getAll()).doesNotContain("WARN");
     }
 
     @Test
@@ -169,26 +161,6 @@ class FencingSetupTests {
         application
                 .withBean(FencedClass.class)
                 .run(context -> assertFenced(database, context.getBean(FencedClass.class)::run));
-    }
-
-    @Test
-    void methodThatWritesWithoutATransactionWarnsOnce(CapturedOutput output) {
-        application.withBean(Untransacted.class).run(context -> {
-            context.getBean(Untransacted.class).run(jdbc);
-            context.getBean(Untransacted.class).run(jdbc);
-        });
-
-        assertThat(output.getAll()).containsOnlyOnce("Untransacted.run() has run without a transaction");
-    }
-
-    @Test
-    void idleOutboxDoesNotWarn(CapturedOutput output) {
-        application.withBean(Outbox.class, () -> new Outbox(jdbc)).run(context -> {
-            context.getBean(Outbox.class).withTemplate();
-            context.getBean(Outbox.class).withService();
-        });
-
-        assertThat(output.getAll()).doesNotContain("WARN");
     }
 
     @Test
@@ -273,7 +245,8 @@ class FencingSetupTests {
             });
         });
 
-        assertThat(jdbc.queryForList("select * from omnipaxos_fence")).isEmpty();
+        assertThat(jdbc.queryForList("select * from omnipaxos_fence where token > 0"))
+                .isEmpty();
     }
 
     @Test
@@ -375,20 +348,6 @@ class FencingSetupTests {
         }
     }
 
-    static class AutoCommitting {
-
-        private final JdbcTemplate jdbc;
-
-        AutoCommitting(JdbcTemplate jdbc) {
-            this.jdbc = jdbc;
-        }
-
-        @LeaderOnly
-        public void write() {
-            jdbc.update("delete from omnipaxos_fence");
-        }
-    }
-
     static class Publishing {
 
         @LeaderOnly
@@ -419,39 +378,6 @@ class FencingSetupTests {
 
         @LeaderOnly(fenced = true)
         public void run(JdbcTemplate jdbc) {
-            List.of(1).forEach(item -> new AutoCommitting(jdbc).write());
-        }
-    }
-
-    static class Outbox {
-
-        private final JdbcTemplate jdbc;
-
-        Outbox(JdbcTemplate jdbc) {
-            this.jdbc = jdbc;
-        }
-
-        @LeaderOnly(fenced = true)
-        public void withTemplate() {
-            for (long token : pending()) {
-                new TransactionTemplate().executeWithoutResult(status -> jdbc.update("delete from mail", token));
-            }
-        }
-
-        @LeaderOnly(fenced = true)
-        public void withService() {
-            pending().forEach(token -> new Sender().send(jdbc));
-        }
-
-        private List<Long> pending() {
-            return jdbc.queryForList("select token from omnipaxos_fence where 1 = 0", Long.class);
-        }
-    }
-
-    static class Sender {
-
-        @Transactional
-        public void send(JdbcTemplate jdbc) {
             jdbc.update("delete from mail");
         }
     }

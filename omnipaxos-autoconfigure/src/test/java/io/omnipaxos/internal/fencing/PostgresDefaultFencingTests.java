@@ -2,10 +2,10 @@ package io.omnipaxos.internal.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.spring.StaleTokenException;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -56,7 +56,7 @@ class PostgresDefaultFencingTests extends DefaultFencingContract {
     }
 
     @Test
-    void callbackForReturnedRowsFollowsTheCommitAndNeedsTheLease() {
+    void callbackForReturnedRowsFollowsTheCommit() {
         insert(1);
         Runnable requeue =
                 () -> jdbc.query("delete from note returning id", (RowCallbackHandler) row -> insert(row.getInt(1)));
@@ -80,10 +80,22 @@ class PostgresDefaultFencingTests extends DefaultFencingContract {
                 }));
     }
 
-    @Test
-    void transactionThatSelectsASchemaWithoutTheTableIsRefusedWithTheFix() {
-        assertThatIllegalStateException()
-                .isThrownBy(() -> work.leaderInTransaction(() -> jdbc.execute("set local search_path to pg_catalog")))
-                .withMessageContaining("qualify omnipaxos.fencing.table-name");
+    @ParameterizedTest
+    @ValueSource(strings = {"role pg_monitor", "search_path to pg_catalog"})
+    void transactionThatHidesTheTableIsFenced(String setting) {
+        IntFunction<Runnable> hidden = id -> () -> {
+            insert(id);
+            jdbc.execute("set local " + setting);
+        };
+
+        work.leaderInTransaction(hidden.apply(1));
+        work.lockedInTransaction(hidden.apply(2));
+        assertThatExceptionOfType(StaleTokenException.class)
+                .isThrownBy(() -> work.leaderInTransaction(() -> {
+                    hidden.apply(3).run();
+                    successorReads();
+                }));
+
+        assertThat(notes()).containsExactly(1, 2);
     }
 }

@@ -130,7 +130,9 @@ class ElectionExampleTests {
                         jobs.find("accounting.chargeFees").orElseThrow().runs())
                 .singleElement()
                 .returns(RunRecord.Outcome.SUCCEEDED, RunRecord::outcome));
-        assertThat(nodes.get(1).getBean(JdbcTemplate.class).queryForList("select * from omnipaxos_fence"))
+        assertThat(nodes.get(1)
+                        .getBean(JdbcTemplate.class)
+                        .queryForList("select * from omnipaxos_fence where token > 0"))
                 .as("the job and the lock have fenced their transactions")
                 .hasSizeGreaterThan(1);
     }

@@ -56,6 +56,7 @@ public final class AfterCommitTasks implements TransactionExecutionListener, Own
     private static boolean isOfCall(Object value) {
         return Nesting.lockKey(value) != null
                 || value instanceof Grant
+                || value instanceof Grant.OfCreator
                 || value instanceof FencedCall
                 || value instanceof JobRun
                 || value instanceof RunProgress

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * How a context fences its transactions.
  *
  * @param configuredId the value of {@code omnipaxos.cluster-id}
+ * @param application the name of the application if that is the default id, and otherwise null
  * @param rowOwner supplies the {@link #clusterId}, which is known only once the node's beans exist
  * @param allMethods true to fence all methods strictly, false to fence only those that ask for it, and null for the default
  * @param table goes into SQL as it is
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FencingSettings(
         String configuredId,
+        @Nullable String application,
         Supplier<String> rowOwner,
         @Nullable Boolean allMethods,
         String table,

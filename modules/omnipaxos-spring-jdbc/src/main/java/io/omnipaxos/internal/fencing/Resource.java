@@ -19,7 +19,9 @@ record Resource(String id, String clusterId, Kind kind, String name) {
         LEADER,
         NAME,
         LOCK,
-        JOB;
+        JOB,
+        /** The application that has the default cluster id. */
+        OWNER;
 
         String stored() {
             return name().toLowerCase(Locale.ROOT);
@@ -37,6 +39,11 @@ record Resource(String id, String clusterId, Kind kind, String name) {
         } catch (NoSuchAlgorithmException missing) {
             throw new IllegalStateException(missing);
         }
+    }
+
+    /** All applications get the same key. */
+    static Resource ofOwner(String clusterId, String application) {
+        return new Resource(of(clusterId, Kind.OWNER, "").id(), clusterId, Kind.OWNER, application);
     }
 
     /** Returns the name for operators, in a form that every character set can store. */

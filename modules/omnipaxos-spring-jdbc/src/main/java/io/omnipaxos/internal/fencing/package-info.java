@@ -14,8 +14,9 @@
  *       before its commit.
  *   <li>{@code cluster_id}: the value of {@code omnipaxos.cluster-id}. Tests append {@code .test}, and a single node with in-memory
  *       storage appends {@code .memory} in all rows but its times.
- *   <li>{@code resource_kind}: {@code leader}, {@code name}, {@code lock} or {@code job}.
- *   <li>{@code resource_name}: the name, key or job, for operators only, and empty for the leader. It has up to 255
+ *   <li>{@code resource_kind}: {@code leader}, {@code name}, {@code lock}, {@code job} or {@code owner}. The last is the
+ *       application that has the default cluster id: its key has an empty name, and its token is 0.
+ *   <li>{@code resource_name}: the name, key, job or application, and empty for the leader. It has up to 255
  *       characters, with Java's Unicode escapes for all but printable ASCII.
  *   <li>{@code token}: the token of the latest holder that has begun a transaction; for a time, that of its run.
  *   <li>{@code incarnation}: a random number that is drawn whenever the row is written; 0 for a time.
@@ -61,7 +62,7 @@
  * <h2>Checks</h2>
  *
  * <p>The table and its primary key are checked at startup, after Flyway and Liquibase, if a method is fenced strictly, or if its code
- * shows a transaction or a write and the node is not alone. Other databases, such as those of a routing data source, are checked at
+ * shows a transaction or a write. Other databases, such as those of a routing data source, are checked at
  * their first use. Tokens of a deleted log refuse all transactions, but with in-memory storage and in the test kit, the holder
  * replaces them itself.
  */

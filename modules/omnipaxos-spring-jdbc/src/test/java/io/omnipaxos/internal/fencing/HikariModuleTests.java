@@ -32,7 +32,7 @@ class HikariModuleTests {
     @Test
     @SuppressWarnings("try")
     void statementsAndFailuresAreObserved() throws Exception {
-        DataSource pool = poolInItsModule();
+        DataSource pool = poolInItsModule(ClassLoader.getPlatformClassLoader());
         List<String> events = new ArrayList<>();
 
         try (AutoCloseable closed = (AutoCloseable) pool) {
@@ -54,11 +54,25 @@ class HikariModuleTests {
         }
     }
 
-    private static DataSource poolInItsModule() throws Exception {
+    @Test
+    @SuppressWarnings("try")
+    void poolGetsAProxyOfItsClass() throws Exception {
+        DataSource pool = poolInItsModule(HikariModuleTests.class.getClassLoader());
+
+        try (AutoCloseable closed = (AutoCloseable) pool) {
+            Object proxy = DataSourceProxies.inPlaceOf("pool", pool);
+
+            assertThat(proxy).isInstanceOf(pool.getClass()).isInstanceOf(DataSourceProxies.Fenced.class);
+            assertThat(new JdbcTemplate((DataSource) proxy).queryForObject("select 1", Integer.class))
+                    .isOne();
+        }
+    }
+
+    private static DataSource poolInItsModule(ClassLoader parent) throws Exception {
         ModuleLayer boot = ModuleLayer.boot();
         ModuleFinder jars = ModuleFinder.of(jarOf(HikariDataSource.class), jarOf(Logger.class));
         Configuration modules = boot.configuration().resolve(jars, ModuleFinder.of(), Set.of(MODULE));
-        Object pool = boot.defineModulesWithOneLoader(modules, ClassLoader.getPlatformClassLoader())
+        Object pool = boot.defineModulesWithOneLoader(modules, parent)
                 .findLoader(MODULE)
                 .loadClass(HikariDataSource.class.getName())
                 .getConstructor()

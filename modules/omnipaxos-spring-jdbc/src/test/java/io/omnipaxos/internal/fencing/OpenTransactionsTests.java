@@ -160,6 +160,7 @@ class OpenTransactionsTests {
     private Grant grant(Resource.Kind kind) {
         FencingSettings settings = new FencingSettings(
                 "app",
+                null,
                 () -> "app",
                 false,
                 FencingSettings.DEFAULT_TABLE,

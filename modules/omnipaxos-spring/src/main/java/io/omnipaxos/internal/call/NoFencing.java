@@ -14,6 +14,17 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 final class NoFencing implements CallFencing {
 
     @Override
+    public TokenFencing ofAdmission(
+            @Nullable FencedMethod method, String name, Leadership leadership, long token, @Nullable JobRun run) {
+        return TokenFencing.NONE;
+    }
+
+    @Override
+    public TokenFencing ofLock(@Nullable FencedMethod method, FencedLock lock) {
+        return TokenFencing.NONE;
+    }
+
+    @Override
     public @Nullable Object proceedAsLeader(
             MethodInvocation invocation, String name, Leadership leadership, long token, @Nullable JobRun run)
             throws Throwable {

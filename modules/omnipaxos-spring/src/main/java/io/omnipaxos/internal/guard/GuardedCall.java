@@ -22,6 +22,9 @@ interface GuardedCall {
      */
     default void joinTransaction(Object transaction, Predicate<Runnable> afterCompletion) {}
 
+    /** Throws if the reactive transaction that the call has joined must not commit. Does not block. */
+    default void verifyCommit() {}
+
     /** Completes once {@link #verifyResult} would not block. Never fails. */
     default CompletableFuture<?> decision() {
         return CompletableFuture.completedFuture(true);

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.guard;
 
+import io.omnipaxos.internal.call.FencedLeadership;
 import io.omnipaxos.internal.call.Suspensions;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.guard.LeaderOnlyRefusals.Reason;
@@ -64,13 +65,15 @@ final class LeaderOnlyEntry {
         }
         try {
             // A timer or a listener is called again after a refusal, but another caller's loop may end on it.
-            return call.method().begunByNode() ? LeadershipView.of(current).admitWork() : current.admit();
+            return call.method().begunByNode()
+                    ? LeadershipView.of(current).admitWork()
+                    : FencedLeadership.admitForGuard(current);
         } catch (NotLeaderException refused) {
             if (leaderships.cluster().get() instanceof BeanLeadership ofNode
                     && call.method().begunByNode()
                     && awaitFirstLeader(call, () -> ofNode.awaitFirstHolder(call.name(), current))
                     && LeadershipView.of(current).admitsWork()) {
-                return current.admit();
+                return FencedLeadership.admitForGuard(current);
             }
             throw refused;
         }

@@ -11,7 +11,14 @@ import org.springframework.aop.ProxyMethodInvocation;
 /** Tells a run whether its method was entered and how it ended, which the advice between the guard and the method can hide. */
 final class MethodEntry {
 
+    private static final String FIRST_STEP = MethodEntry.class.getName();
+
     private MethodEntry() {}
+
+    /** Sets a step that runs once fencing has begun, so that no former holder can change what it reads. */
+    static void precedeWith(Runnable step, MethodInvocation invocation) {
+        ((ProxyMethodInvocation) invocation).setUserAttribute(FIRST_STEP, step);
+    }
 
     /** The invocation carries the run, because advice may continue it on another thread. */
     static void reportTo(RunProgress progress, Guard guard, MethodInvocation invocation) {
@@ -22,6 +29,10 @@ final class MethodEntry {
 
     /** Calls the method. A job can also be run-once work. */
     static @Nullable Object proceed(MethodInvocation invocation) throws Throwable {
+        if (invocation instanceof ProxyMethodInvocation ofProxy
+                && ofProxy.getUserAttribute(FIRST_STEP) instanceof Runnable step) {
+            step.run();
+        }
         Object result =
                 enter(invocation, Guard.LEADER_ONLY, () -> enter(invocation, Guard.RUN_ONCE, invocation::proceed));
         return Execution.COROUTINES_PRESENT ? Coroutines.follow(invocation.getMethod(), result) : result;

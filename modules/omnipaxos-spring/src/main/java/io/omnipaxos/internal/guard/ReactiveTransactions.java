@@ -21,6 +21,11 @@ final class ReactiveTransactions {
                 call.joinTransaction(context, end -> {
                     transaction.registerSynchronization(new TransactionSynchronization() {
                         @Override
+                        public Mono<Void> beforeCommit(boolean readOnly) {
+                            return Mono.fromRunnable(call::verifyCommit);
+                        }
+
+                        @Override
                         public Mono<Void> afterCompletion(int status) {
                             return Mono.fromRunnable(end);
                         }

@@ -1,7 +1,8 @@
 package io.omnipaxos.internal.node;
 
+import io.omnipaxos.internal.call.CallFencing;
+import io.omnipaxos.internal.call.FencedLeadership;
 import io.omnipaxos.internal.names.NamedWork;
-import io.omnipaxos.internal.tenure.ForwardingLeadership;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.leadership.LeaseState;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * without making the node, its meters and its storage too early. Never leads before it serves a node. Safe for use by any
  * thread.
  */
-public final class BeanLeadership extends ForwardingLeadership {
+public final class BeanLeadership extends FencedLeadership {
 
     private final AtomicReference<Leadership> present;
     private volatile @Nullable FirstLeader firstLeader;
@@ -26,12 +27,13 @@ public final class BeanLeadership extends ForwardingLeadership {
     private final NamedWork namedWork;
 
     /** Creates a bean that also reports the tokens of named work. */
-    public BeanLeadership(Supplier<Leaderships> names) {
-        this(names, new AtomicReference<>(new NeverLeader(RestartableNode.NOT_STARTED)));
+    public BeanLeadership(Supplier<Leaderships> names, Supplier<CallFencing> fencing) {
+        this(names, fencing, new AtomicReference<>(new NeverLeader(RestartableNode.NOT_STARTED)));
     }
 
-    private BeanLeadership(Supplier<Leaderships> names, AtomicReference<Leadership> present) {
-        super(() -> Objects.requireNonNull(present.get()));
+    private BeanLeadership(
+            Supplier<Leaderships> names, Supplier<CallFencing> fencing, AtomicReference<Leadership> present) {
+        super("", () -> Objects.requireNonNull(present.get()), fencing);
         this.present = present;
         this.namedWork = new NamedWork(super::findFencingToken, names);
     }

@@ -31,7 +31,7 @@ public final class ReadChecks {
         return open != null;
     }
 
-    /** Reads the caller's entities again, or throws. Needed only after {@code acquire}, because {@code tryLock} does it. */
+    /** Reads the caller's entities again, or throws. */
     public void updateEntities() {
         entities.run();
     }

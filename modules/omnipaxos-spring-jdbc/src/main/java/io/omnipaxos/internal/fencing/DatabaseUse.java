@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.asm.Type;
@@ -16,11 +15,10 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds JDBC writes that a method can reach without beginning a transaction. Those that bypass the {@code JdbcTemplate} bean pass no hook, and a run
- * without a transaction may just have found nothing to do, so only the compiled code tells the two apart. It follows lambdas and calls
- * of the application's classes, and those of interfaces to the beans that implement them. The result is a hint only.
+ * Finds out whether the compiled code of a method reaches a transaction or a JDBC write. It follows lambdas and calls of the application's
+ * classes, and those of interfaces to the beans that implement them. The result is a hint only.
  */
-final class AutoCommitWrites {
+final class DatabaseUse {
 
     private static final Pattern WRITE = Pattern.compile(
             "(org/springframework/jdbc/core/|java/sql/).*\\.(update|batchUpdate|execute(Large)?(Update|Batch)|executeAndReturnKey)\\(.*"
@@ -28,33 +26,22 @@ final class AutoCommitWrites {
     private static final Pattern BEGIN =
             Pattern.compile("org/springframework/transaction/.*\\.(execute|executeWithoutResult|getTransaction)\\(.*");
 
-    /** What the code of a method shows. */
-    enum Finding {
-        WRITES,
-        /** It can begin a transaction, and no write was found outside one. */
-        TRANSACTIONS,
-        NOTHING
-    }
-
     private final Class<?> start;
-    private final @Nullable ConfigurableListableBeanFactory beans;
+    private final ConfigurableListableBeanFactory beans;
     private final CompiledCalls code;
     private boolean beginsTransactions;
 
     private final Set<String> visited = new HashSet<>();
 
-    private AutoCommitWrites(Class<?> start, @Nullable ConfigurableListableBeanFactory beans) {
+    private DatabaseUse(Class<?> start, ConfigurableListableBeanFactory beans) {
         this.start = start;
         this.code = new CompiledCalls(start);
         this.beans = beans;
     }
 
-    /** @param beans null to follow no interfaces */
-    static Finding search(FencedMethod method, @Nullable ConfigurableListableBeanFactory beans) {
-        AutoCommitWrites search = new AutoCommitWrites(method.type(), beans);
-        return search.writes(method)
-                ? Finding.WRITES
-                : search.beginsTransactions ? Finding.TRANSACTIONS : Finding.NOTHING;
+    static boolean isShownBy(FencedMethod method, ConfigurableListableBeanFactory beans) {
+        DatabaseUse search = new DatabaseUse(method.type(), beans);
+        return search.writes(method) || search.beginsTransactions;
     }
 
     private boolean writes(FencedMethod method) {
@@ -88,7 +75,7 @@ final class AutoCommitWrites {
     /** Returns the classes of the existing singletons that implement an interface. */
     private List<String> implementations(String owner) {
         String typeName = owner.replace('/', '.');
-        if (beans == null || !code.isInterface(owner) || !ClassUtils.isPresent(typeName, start.getClassLoader())) {
+        if (!code.isInterface(owner) || !ClassUtils.isPresent(typeName, start.getClassLoader())) {
             return List.of();
         }
         List<String> types = new ArrayList<>();
