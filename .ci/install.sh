@@ -46,6 +46,32 @@ install_from_conda() {
   micromamba create -y -q -p "$PWD/target/$1" -c conda-forge "${@:2}" >&2
 }
 
+# Unpacks the MariaDB of a later Debian below target/mariadb, where its programs run with the libraries of that release.
+unpack_mariadb() {
+  local directory="$PWD/target/mariadb" release=trixie mirror package program libraries
+  local options=(-qq -o "Dir::Etc::SourceList=$directory/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$directory/lists"
+    -o "Dir::Cache=$directory/cache" -o Dir::State::status=/dev/null)
+  rm -rf "$directory" && mkdir -p "$directory"/{lists,cache/archives}/partial || return
+  # shellcheck disable=SC2016 # The format is that of apt.
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $release main" >"$directory/sources.list"
+  apt-get "${options[@]}" update &&
+    apt-get "${options[@]}" install --download-only --no-install-recommends mariadb-server-core mariadb-client || return
+  for package in "$directory"/cache/archives/*.deb; do
+    dpkg-deb -x "$package" "$directory/root" || return
+  done
+  libraries="$directory/root/usr/lib/$(uname -m)-linux-gnu"
+  mkdir "$directory/bin"
+  for program in sbin/mariadbd bin/mariadb bin/mariadb-dump bin/my_print_defaults; do
+    mv "$directory/root/usr/$program"{,.elf}
+    printf '#!/bin/sh\nexec "%s" --library-path "%s" "%s" "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" \
+      "$directory/root/usr/$program.elf" >"$directory/root/usr/$program"
+    chmod +x "$directory/root/usr/$program"
+    ln -s "$directory/root/usr/$program" "$directory/bin"
+  done
+  ln -s "$directory/root/usr/bin/mariadb-install-db" "$directory/bin"
+}
+
 # find_jdk VERSION: prints the home of that JDK, which it installs if there is none.
 find_jdk() {
   local home
