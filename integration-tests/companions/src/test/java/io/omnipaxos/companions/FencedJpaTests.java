@@ -146,8 +146,7 @@ class FencedJpaTests {
         }
         assertThat(jdbc.queryForObject("select balance from account", Long.class))
                 .isEqualTo(4);
-        assertThat(jdbc.queryForList("select token from omnipaxos_fence where token > 0"))
-                .isEmpty();
+        assertThat(jdbc.queryForList("select token from omnipaxos_fence")).isEmpty();
     }
 
     private static void check(Bank bank, Accounts accounts, PlatformTransactionManager manager, JdbcTemplate jdbc) {
@@ -172,8 +171,7 @@ class FencedJpaTests {
             detached.balance++;
             accounts.save(detached);
         });
-        assertThat(jdbc.queryForList("select token from omnipaxos_fence where token > 0"))
-                .isEmpty();
+        assertThat(jdbc.queryForList("select token from omnipaxos_fence")).isEmpty();
 
         assertStale(() -> bank.inTransaction(overtakenDeposit));
         assertStale(() -> bank.inTransaction(() -> requiresNew.executeWithoutResult(status -> overtakenDeposit.run())));

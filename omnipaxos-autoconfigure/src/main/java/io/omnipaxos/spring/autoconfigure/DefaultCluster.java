@@ -23,6 +23,11 @@ record DefaultCluster(ApplicationContext context) {
         return isUnset("omnipaxos.cluster-id");
     }
 
+    /** Whether this application claims its cluster. The configurations of one application's tests can be in different packages. */
+    boolean claimsOwnership() {
+        return isUsed() && (isNamed() || !Deployment.isTest());
+    }
+
     /** Whether another application in the same package would pass for this one. */
     boolean isUsedWithoutName() {
         return isUsed() && !isNamed();
@@ -51,7 +56,7 @@ record DefaultCluster(ApplicationContext context) {
 
     /** Refuses the storage of another application. */
     void checkOwner(Path directory, String clusterId) {
-        String owner = isUsed() ? owner(directory) : "";
+        String owner = claimsOwnership() ? owner(directory) : "";
         if (!owner.isEmpty() && !owner.equals(applicationName())) {
             throw new OmniPaxosStartupException(List.of(new StartupFault(
                     "The files in " + directory + " belong to application '" + owner + "', but this is '"
@@ -65,7 +70,7 @@ record DefaultCluster(ApplicationContext context) {
     /** Records the owner of an open storage that has none. */
     void recordOwner(Path directory) {
         try {
-            if (isUsed() && owner(directory).isEmpty()) {
+            if (claimsOwnership() && owner(directory).isEmpty()) {
                 Files.writeString(directory.resolve(OWNER_FILE), applicationName());
             }
         } catch (IOException failure) {

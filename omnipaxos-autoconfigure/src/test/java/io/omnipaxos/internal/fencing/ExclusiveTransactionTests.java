@@ -82,7 +82,7 @@ class ExclusiveTransactionTests {
     void nothingIsLeft() {
         await().pollDelay(Duration.ZERO).until(ExclusiveTransactionTests::isFree);
         await().pollDelay(Duration.ZERO)
-                .until(() -> jdbc.queryForList("select token from omnipaxos_fence where token > 0"), List::isEmpty);
+                .until(() -> jdbc.queryForList("select token from omnipaxos_fence"), List::isEmpty);
     }
 
     @Test

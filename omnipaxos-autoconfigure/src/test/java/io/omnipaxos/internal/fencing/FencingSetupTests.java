@@ -82,7 +82,7 @@ class FencingSetupTests {
         });
         strict.run(context -> context.getBean(Work.class).fenced(() -> {}));
 
-        assertThat(jdbc.queryForList("select token from jobs.fences where token > 0", Long.class))
+        assertThat(jdbc.queryForList("select token from jobs.fences", Long.class))
                 .containsExactly(5L);
         jdbc.execute("alter table jobs.fences drop primary key");
         strict.run(context -> assertThat(fault(context).description()).contains("primary key"));
@@ -99,20 +99,24 @@ class FencingSetupTests {
 
     @Test
     void formatOfTheRowsIsFrozen() {
-        application.withBean(Work.class).withBean(FakeLocks.class).run(context -> {
-            Work work = context.getBean(Work.class);
-            work.fenced(
-                    () -> work.exclusive(
-                            "Order-é",
-                            () -> assertThat(jdbc.query(
-                                            "select concat_ws('|', resource_id, scheduled_time, cluster_id, resource_kind, resource_name, token)"
-                                                    + " from omnipaxos_fence",
-                                            (row, number) -> row.getString(1)))
-                                    .containsExactlyInAnyOrder(
-                                            "ea20dc073d2bf110abec381334c470d435acb1affea4900e4eea8f6045d2eca6|0|omnipaxos|owner||0",
-                                            "3be66f472df2ef5fc32388dbf228458e36c5e14a2e4c81156760f08ccaf2bdcb|0|omnipaxos|leader||5",
-                                            "ad5e881a36be496b772343e244908c6becb8e71d417c3563fbce359f18efca12|0|omnipaxos|lock|Order-\\u00e9|1")));
-        });
+        application
+                .withPropertyValues("spring.application.name=shop")
+                .withBean(Work.class)
+                .withBean(FakeLocks.class)
+                .run(context -> {
+                    Work work = context.getBean(Work.class);
+                    work.fenced(
+                            () -> work.exclusive(
+                                    "Order-é",
+                                    () -> assertThat(jdbc.query(
+                                                    "select concat_ws('|', resource_id, scheduled_time, cluster_id, resource_kind, resource_name, token)"
+                                                            + " from omnipaxos_fence",
+                                                    (row, number) -> row.getString(1)))
+                                            .containsExactlyInAnyOrder(
+                                                    "ea20dc073d2bf110abec381334c470d435acb1affea4900e4eea8f6045d2eca6|0|omnipaxos|owner|shop|0",
+                                                    "3be66f472df2ef5fc32388dbf228458e36c5e14a2e4c81156760f08ccaf2bdcb|0|omnipaxos|leader||5",
+                                                    "ad5e881a36be496b772343e244908c6becb8e71d417c3563fbce359f18efca12|0|omnipaxos|lock|Order-\\u00e9|1")));
+                });
     }
 
     @Test
@@ -126,7 +130,7 @@ class FencingSetupTests {
                 .run(context -> other.run(second -> context.getBean(Work.class)
                         .fenced(() -> elsewhere(() -> second.getBean(Work.class).fenced(() -> {})))));
 
-        assertThat(jdbc.queryForList("select token from omnipaxos_fence where token > 0", Long.class))
+        assertThat(jdbc.queryForList("select token from omnipaxos_fence", Long.class))
                 .containsExactlyInAnyOrder(5L, 9L);
     }
 
@@ -138,7 +142,7 @@ class FencingSetupTests {
                 .run(context -> {
                     Plain plain = context.getBean(Plain.class);
                     plain.compute();
-                    assertThat(jdbc.queryForList("select * from omnipaxos_fence where token > 0"))
+                    assertThat(jdbc.queryForList("select * from omnipaxos_fence"))
                             .isEmpty();
                     assertThat(output.getAll()).doesNotContain("WARN");
 
@@ -245,8 +249,7 @@ class FencingSetupTests {
             });
         });
 
-        assertThat(jdbc.queryForList("select * from omnipaxos_fence where token > 0"))
-                .isEmpty();
+        assertThat(jdbc.queryForList("select * from omnipaxos_fence")).isEmpty();
     }
 
     @Test

@@ -197,7 +197,7 @@ class PoolDemandTests {
     }
 
     private void assertRows(int expected) {
-        assertThat(count("omnipaxos_fence where token > 0")).isEqualTo(expected);
+        assertThat(count("omnipaxos_fence")).isEqualTo(expected);
     }
 
     private int count(String from) {

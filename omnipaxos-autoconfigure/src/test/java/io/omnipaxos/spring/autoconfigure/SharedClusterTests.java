@@ -20,6 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -51,6 +53,16 @@ class SharedClusterTests {
                         .hasMessageContainingAll("'orders'", "'billing'", directory.toString()));
 
         startOnFiles("orders");
+    }
+
+    @Test
+    void testsOfAnApplicationWithoutANameMayHaveConfigurationsInSeveralPackages() {
+        for (String name : List.of("com.example.shop", "com.example.shop.errors")) {
+            runner.withPropertyValues("omnipaxos.storage.directory=" + directory)
+                    .withInitializer(
+                            context -> AutoConfigurationPackages.register((BeanDefinitionRegistry) context, name))
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
     }
 
     @Test

@@ -170,12 +170,12 @@ class KeyedJobsTests {
                     await().until(() ->
                             worker.getBean(ScheduledJobs.class).count("bill", ScheduledJobs.Event.SUCCEEDED) == 6);
                     assertThat(runs).hasSize(6).containsOnly("worker");
-                    assertThat(sql.queryForList("SELECT * FROM omnipaxos_fence WHERE token > 0"))
+                    assertThat(sql.queryForList("SELECT * FROM omnipaxos_fence"))
                             .hasSizeGreaterThanOrEqualTo(6);
 
                     table.clear();
                     await().until(() -> observed.keys("bill").isEmpty());
-                    assertThat(sql.queryForList("SELECT * FROM omnipaxos_fence WHERE token > 0"))
+                    assertThat(sql.queryForList("SELECT * FROM omnipaxos_fence"))
                             .isEmpty();
                 }));
     }
