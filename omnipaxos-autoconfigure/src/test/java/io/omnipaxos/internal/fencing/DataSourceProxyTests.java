@@ -3,8 +3,11 @@ package io.omnipaxos.internal.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.atLeastOnce;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.spy;
@@ -45,6 +48,7 @@ import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -144,6 +148,33 @@ class DataSourceProxyTests {
                 .run(context -> assertFences(context, context.getBean(JdbcTemplate.class)));
 
         assertThat(output.getAll()).contains("'ofDriver'", "Wrap it in a DelegatingDataSource");
+    }
+
+    @Test
+    void classWithAFieldThatTheApplicationCanReachGetsNoProxy() {
+        WithField source = new WithField();
+
+        replica.withBean(WithField.class, () -> source)
+                .run(context -> assertThat(context.getBean(WithField.class)).isSameAs(source));
+    }
+
+    @Test
+    void connectionThatJtaHasEnlistedGetsACheckOfTheLease() {
+        observer.execute(SqlDialect.H2.createTable(FencingSettings.DEFAULT_TABLE));
+        DataSource enlisting = new DelegatingDataSource(plain) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = mock(Connection.class, delegatesTo(super.getConnection()));
+                doReturn(false).when(connection).getAutoCommit();
+                doThrow(new SQLException("A global transaction is running"))
+                        .when(connection)
+                        .setAutoCommit(true);
+                return connection;
+            }
+        };
+
+        replica.withBean(DataSource.class, () -> enlisting)
+                .run(context -> assertFences(context, new JdbcTemplate(context.getBean(DataSource.class))));
     }
 
     @Test
@@ -253,6 +284,11 @@ class DataSourceProxyTests {
         } catch (SQLException failure) {
             throw new IllegalStateException(failure);
         }
+    }
+
+    static class WithField extends DriverManagerDataSource {
+
+        volatile String tenant = "";
     }
 
     static class Scoped {

@@ -13,13 +13,17 @@ import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.StaleTokenException;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -196,15 +200,70 @@ abstract class DefaultFencingContract {
 
     @Test
     void transactionThatSqlHasBegunIsNotCommittedByItsWrite() {
-        work.leader(() -> jdbc.execute((Statement statement) -> {
-            for (String sql :
-                    List.of("begin", "insert into note values (1)", "rollback", "insert into note values (2)")) {
-                statement.execute(sql);
+        work.leader(() -> execute("begin", "insert into note values (1)", "rollback", "insert into note values (2)"));
+
+        assertThat(notes()).containsExactly(2);
+    }
+
+    @Test
+    void resultSetAndMetadataLeadToTheFencedObjects() {
+        work.leader(() -> jdbc.execute((Connection connection) -> {
+            try (Statement statement = connection.createStatement();
+                    ResultSet rows = statement.executeQuery("select id from note")) {
+                assertThat(rows.getStatement()).isSameAs(statement);
+                assertThat(connection.getMetaData().getConnection()).isSameAs(statement.getConnection());
+            }
+            return null;
+        }));
+    }
+
+    @Test
+    void writeOfAnUpdatableResultSetIsFenced() {
+        insert(1);
+
+        assertThatExceptionOfType(StaleTokenException.class)
+                .isThrownBy(() -> work.leader(() -> jdbc.execute((Connection connection) -> {
+                    try (Statement statement = connection.createStatement(
+                                    ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE);
+                            ResultSet rows = statement.executeQuery("select id from note")) {
+                        assertThat(rows.next()).isTrue();
+                        successorReads();
+                        rows.deleteRow();
+                    }
+                    return null;
+                })));
+
+        assertThat(notes()).containsExactly(1);
+    }
+
+    @Test
+    void threadsThatShareAConnectionLoseNoWriteByTheFailureOfAnother() {
+        insert(0);
+
+        work.leader(() -> jdbc.execute((Connection connection) -> {
+            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                IntStream.range(0, 40).forEach(task -> {
+                    var _ = threads.submit(() -> {
+                        try (Statement statement = connection.createStatement()) {
+                            return statement.execute("insert into note values (" + (task % 4 == 0 ? 0 : task) + ")");
+                        }
+                    });
+                });
             }
             return null;
         }));
 
-        assertThat(notes()).containsExactly(2);
+        assertThat(notes()).hasSize(31);
+    }
+
+    /** Sends each statement by itself on one connection. */
+    void execute(String... statements) {
+        jdbc.execute((Statement statement) -> {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+            return null;
+        });
     }
 
     @Test
@@ -296,13 +355,17 @@ abstract class DefaultFencingContract {
     }
 
     @SuppressWarnings("try")
-    void withBoundLock(Runnable body) {
-        try (FencedLock lock = TransactionalLocks.of(locks, Fencing.of(context))
-                        .tryLock("bound")
-                        .orElseThrow();
+    private void withBoundLock(Runnable body) {
+        try (FencedLock lock = takeLock();
                 Admission.Scope fenced = lock.bind()) {
             body.run();
         }
+    }
+
+    FencedLock takeLock() {
+        return TransactionalLocks.of(locks, Fencing.of(context))
+                .tryLock("bound")
+                .orElseThrow();
     }
 
     @Test
@@ -443,7 +506,7 @@ abstract class DefaultFencingContract {
         assertThat(failure != null).isEqualTo(completion == Completion.FAILED_COMMIT);
     }
 
-    private void elect() {
+    void elect() {
         leadership.lead(tokens.incrementAndGet());
     }
 

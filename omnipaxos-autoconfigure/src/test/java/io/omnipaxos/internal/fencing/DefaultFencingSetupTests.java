@@ -63,7 +63,7 @@ class DefaultFencingSetupTests {
     @Test
     void transactionThatTheCodeDoesNotShowIsRefusedBeforeItWrites() {
         replica.withBean(Delegating.class).run(context -> {
-            JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+            JdbcTemplate jdbc = new JdbcTemplate(database);
             jdbc.execute("create table note (id int)");
 
             assertThatIllegalStateException()

@@ -56,6 +56,22 @@ class PostgresDefaultFencingTests extends DefaultFencingContract {
     }
 
     @Test
+    void chainedTransactionIsNotCommittedByItsWrite() {
+        work.leader(() -> execute(
+                "begin", "insert into note values (1)", "commit and chain", "insert into note values (2)", "rollback"));
+
+        assertThat(notes()).containsExactly(1);
+    }
+
+    @Test
+    void writeWhoseResultTheDriverRejectsIsKeptAsWithAutoCommit() {
+        work.leader(() -> assertThatExceptionOfType(DataAccessException.class)
+                .isThrownBy(() -> jdbc.update("insert into note values (1) returning id")));
+
+        assertThat(notes()).containsExactly(1);
+    }
+
+    @Test
     void callbackForReturnedRowsFollowsTheCommit() {
         insert(1);
         Runnable requeue =

@@ -6,6 +6,7 @@ import java.security.ProtectionDomain;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,10 @@ import org.springframework.util.ClassUtils;
 public final class DataSourceProxies {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(DataSourceProxies.class);
+
+    /** No application reaches the fields of these pools and drivers. */
+    private static final Pattern LIBRARY = Pattern.compile(
+            "(org\\.(springframework|apache|postgresql|mariadb)|com\\.(zaxxer|alibaba|baomidou|mchange|mysql|p6spy)|io\\.agroal|net\\.ttddyy)\\.");
 
     /** Spring binds the transactions of the proxy and of its target under one key. */
     public interface Fenced extends InfrastructureProxy, RawTargetAccess {
@@ -77,7 +82,7 @@ public final class DataSourceProxies {
                     && Stream.of(beans.getDependentBeans(name))
                             .noneMatch(user -> beans.getSingleton(user) instanceof DataSource)) {
                 LOGGER.warn(
-                        "The data source '{}' is of {}, which allows no proxy. Outside transactions, only the writes of"
+                        "The data source '{}' is of {}, which is final or has final methods or fields that are not private, and so allows no proxy. Outside transactions, only the writes of"
                                 + " JdbcTemplate beans are fenced. Wrap it in a DelegatingDataSource",
                         name,
                         source.getClass());
@@ -117,16 +122,25 @@ public final class DataSourceProxies {
                 || source instanceof ScopedObject);
     }
 
-    /** A final method would run on the empty fields of the proxy. */
+    /** A final method would run on the empty fields of the proxy, and so would code that reaches a field directly. */
     private static boolean allowsSubclass(Class<?> generated) {
         Class<?> type = ClassUtils.getUserClass(generated);
         return Proxy.isProxyClass(type)
                 || (!Modifier.isFinal(type.getModifiers())
                         && !type.isSealed()
+                        && !exposesFields(type)
                         && Stream.of(type.getMethods())
                                 .noneMatch(method -> method.getDeclaringClass() != Object.class
                                         && Modifier.isFinal(method.getModifiers())
                                         && !Modifier.isStatic(method.getModifiers())));
+    }
+
+    private static boolean exposesFields(Class<?> type) {
+        return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                .filter(each -> !LIBRARY.matcher(each.getName()).lookingAt())
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .anyMatch(field ->
+                        !field.isSynthetic() && (field.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0);
     }
 
     private static ProxyFactory withClassOf(Class<?> type, FencedDataSource advice) {

@@ -10,10 +10,12 @@ enum SqlKind {
     READ,
     /** Changes rows, and has the same effect in a transaction of its own. */
     WRITE,
-    /** Begins a transaction, or takes table locks, of which the driver may know nothing. */
+    /** Begins a transaction, of which the driver may know nothing. */
     BEGIN,
     COMMIT,
     ROLLBACK,
+    LOCK_TABLES,
+    UNLOCK_TABLES,
     /** May write, but not in a transaction, as {@code vacuum} or the call of a procedure that commits. */
     OTHER;
 
@@ -31,7 +33,11 @@ enum SqlKind {
                 words.add(script.substring(at, end).toLowerCase(Locale.ROOT));
             }
             if ((first == ';' || end == script.length()) && !words.isEmpty()) {
-                kinds.add(of(words));
+                SqlKind kind = of(words);
+                kinds.add(kind);
+                if ((kind == COMMIT || kind == ROLLBACK) && words.contains("chain") && !words.contains("no")) {
+                    kinds.add(BEGIN);
+                }
                 words.clear();
             }
             at = end;
@@ -40,7 +46,7 @@ enum SqlKind {
     }
 
     private static boolean isNeeded(List<String> earlier) {
-        return earlier.size() < 3 || earlier.getFirst().equals("with");
+        return earlier.size() < 5 || earlier.getFirst().equals("with");
     }
 
     private static SqlKind of(List<String> words) {
@@ -59,8 +65,10 @@ enum SqlKind {
             case "with" -> words.stream().anyMatch(CHANGES::contains) ? WRITE : READ;
             case "insert", "update", "delete", "merge", "replace", "truncate" -> WRITE;
             // MariaDB's compound statement begins with "begin not atomic".
-            case "begin", "start", "lock", "xa" -> words.contains("atomic") ? OTHER : BEGIN;
-            case "commit", "end", "unlock" -> COMMIT;
+            case "begin", "start", "xa" -> words.contains("atomic") ? OTHER : BEGIN;
+            case "commit", "end" -> COMMIT;
+            case "lock" -> LOCK_TABLES;
+            case "unlock" -> UNLOCK_TABLES;
             case "rollback", "abort" -> words.contains("to") ? READ : ROLLBACK;
             default -> OTHER;
         };

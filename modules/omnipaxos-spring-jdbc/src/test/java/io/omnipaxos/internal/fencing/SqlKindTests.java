@@ -28,6 +28,8 @@ class SqlKindTests {
             delete from t; begin                                   | [WRITE, BEGIN]
             start transaction; rollback to savepoint p; rollback   | [BEGIN, READ, ROLLBACK]
             commit work                                            | [COMMIT]
+            rollback work and chain; commit and no chain           | [ROLLBACK, BEGIN, COMMIT]
+            lock tables t write; unlock tables                     | [LOCK_TABLES, UNLOCK_TABLES]
             {call purge(?)}                                        | [OTHER]
             ; -- nothing                                           | []
             """)
