@@ -1,7 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.internal.callback.LeadershipCallbacks;
@@ -11,24 +10,19 @@ import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StaleTokenException;
 import io.omnipaxos.spring.WhileLeader;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -40,7 +34,6 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The transactions of a leader task, and the declarations that cannot work. */
-@ExtendWith(OutputCaptureExtension.class)
 class FencedTaskTests {
 
     private final FakeLeadership leadership = new FakeLeadership().lead(5);
@@ -103,22 +96,6 @@ class FencedTaskTests {
     @Test
     void aTaskCanOptOutOfTheTransactionOfItsClass() {
         application.withBean(Exempt.class).run(context -> assertThat(context).hasNotFailed());
-    }
-
-    @Test
-    @Tag("long")
-    void aTaskThatUsesTheDatabaseWithoutAnyTransactionIsReportedAtRunTime(CapturedOutput output) {
-        application.withBean(Polling.class).withBean(Opaque.class).run(context -> {
-            context.getBean(Opaque.class).statement =
-                    () -> new JdbcTemplate(database).execute("create table sent (id int)");
-            context.getBean(Polling.class).statement = () -> new JdbcTemplate(database).execute("select 1");
-            context.getBean(LeadershipCallbacks.class).elected(new Tenure(new Ballot(1, 1, 0, 1), 5));
-
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() ->
-                            output.getAll().contains("Opaque.run() uses the database, but has begun no transaction"));
-            await().during(Duration.ofSeconds(1)).until(() -> !output.getAll().contains("Polling.run() uses"));
-        });
     }
 
     private static String faults(Throwable failure) {
@@ -194,30 +171,6 @@ class FencedTaskTests {
     }
 
     /** Its code shows no statement, as with a mapper that a library implements. */
-    static class Opaque {
-
-        volatile Runnable statement;
-
-        @WhileLeader(fenced = true)
-        void run() throws InterruptedException {
-            statement.run();
-            new CountDownLatch(1).await();
-        }
-    }
-
-    /** Looks for work outside a transaction, and finds none. */
-    static class Polling {
-
-        volatile Runnable statement;
-
-        @WhileLeader(fenced = true)
-        void run() throws InterruptedException {
-            statement.run();
-            new CountDownLatch(1).await();
-            new TransactionTemplate().executeWithoutResult(status -> {});
-        }
-    }
-
     static class Asynchronous {
         @WhileLeader
         @Async

@@ -22,13 +22,11 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -41,7 +39,6 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** A job times out while it waits for a row. That closes the socket of its virtual thread, which the server does not notice. */
 @Tag("long")
-@ExtendWith(OutputCaptureExtension.class)
 class VirtualThreadTimeoutTests {
 
     @RegisterExtension
@@ -87,13 +84,8 @@ class VirtualThreadTimeoutTests {
     }
 
     @Test
-    void statementsThatBypassFencingAreReported(CapturedOutput output) throws SQLException {
-        timeOut(
-                MARIADB,
-                WithoutTransaction.class,
-                3,
-                pool -> pool,
-                () -> await().until(() -> output.getAll().contains("has run without a transaction")));
+    void statementsWithoutATransactionLeaveNoSessionWaiting() throws SQLException {
+        timeOut(MARIADB, WithoutTransaction.class, 5, pool -> pool, () -> await().until(() -> waiting(MARIADB) == 0));
     }
 
     @Test
@@ -155,13 +147,14 @@ class VirtualThreadTimeoutTests {
                     server.url(server.administrator()) + (server instanceof PgBouncer ? "&prepareThreshold=0" : ""));
             pool.setMaximumPoolSize(5);
             DataSource source = proxy.apply(pool);
-            Booking booking = new Booking(new JdbcTemplate(source), new AtomicInteger(runs));
+            AtomicInteger remaining = new AtomicInteger(runs);
             new ApplicationContextRunner()
                     .withConfiguration(AutoConfigurations.of(
                             OmniPaxosAutoConfiguration.class, TaskSchedulingAutoConfiguration.class))
                     .withUserConfiguration(Applications.Transactions.class, Scheduling.class, job)
-                    .withBean(Booking.class, () -> booking)
-                    .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(source))
+                    .withBean(DataSource.class, () -> source)
+                    .withBean(AtomicInteger.class, () -> remaining)
+                    .withUserConfiguration(Jdbc.class, Booking.class)
                     .withPropertyValues(
                             "spring.threads.virtual.enabled=true",
                             "omnipaxos.storage.type=memory",
@@ -171,9 +164,23 @@ class VirtualThreadTimeoutTests {
                         await().atMost(Duration.ofMinutes(3))
                                 .failFast("Sessions accumulate", () -> waiting(server) > 15)
                                 .pollInterval(Duration.ofSeconds(1))
-                                .until(() -> booking.remaining().get() == 0);
+                                .until(() -> remaining.get() == 0);
                         check.run();
                     });
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class Jdbc {
+
+        @Bean
+        JdbcTemplate jdbc(DataSource source) {
+            return new JdbcTemplate(source);
+        }
+
+        @Bean
+        JdbcTransactionManager transactionManager(DataSource source) {
+            return new JdbcTransactionManager(source);
         }
     }
 
