@@ -310,10 +310,11 @@ class LoadedObjectsTests {
         SERVER.execute("insert into meter (id, stored) values (1, '1')");
         Wallet wallet = entities.find(Wallet.class, 1);
         Meter meter = entities.find(Meter.class, 1);
-        SERVER.execute("update wallet set cents = 5", "update meter set stored = '2'");
+        Credit credit = wallet.credit;
+        SERVER.execute("update wallet set credit = 7", "update meter set stored = '2'");
 
         assertRefused("Meter.unit", "@PostLoad cannot be called");
-        assertThat(wallet.balance.cents).isZero();
+        assertThat(wallet.credit).isSameAs(credit);
         assertThat(meter.stored).isEqualTo("1");
     }
 
