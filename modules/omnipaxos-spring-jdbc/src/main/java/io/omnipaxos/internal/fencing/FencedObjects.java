@@ -130,7 +130,10 @@ final class FencedObjects {
             warnings = null;
             return fenced.execute(scripts, statement, () -> {
                 Object result = call.proceed();
-                warnings = fenced.losesDiagnostics() ? statement.getWarnings() : null;
+                // A failure here must not report a write as failed that then commits.
+                BestEffort.run(
+                        "keep the warnings of a statement",
+                        () -> warnings = fenced.losesDiagnostics() ? statement.getWarnings() : null);
                 return result;
             });
         }
