@@ -106,13 +106,15 @@ final class Application implements AutoCloseable {
             context.registerBean("annotated", stack.work().bean);
             Stream.of(otherBeans).forEach(context::registerBean);
         };
+        UUID name = UUID.randomUUID();
         return new SpringApplicationBuilder(Configuration.class)
                 .web(WebApplicationType.NONE)
                 .initializers(beans)
                 .properties(
                         "spring.main.banner-mode=off",
                         "spring.threads.virtual.enabled=" + (stack.threads() == Threads.VIRTUAL),
-                        "omnipaxos.cluster-id=" + UUID.randomUUID(),
+                        "spring.application.name=" + name,
+                        "omnipaxos.cluster-id=" + name,
                         "omnipaxos.election-tick-timeout=200",
                         stack.usesDatabaseMode() ? "omnipaxos.mode=database" : "omnipaxos.storage.type=memory",
                         "omnipaxos." + (stack.usesDatabaseMode() ? "database" : "fencing")
