@@ -62,7 +62,7 @@ unpack_mariadb() {
   done
   libraries="$directory/root/usr/lib/$(uname -m)-linux-gnu"
   mkdir "$directory/bin"
-  for program in sbin/mariadbd bin/mariadb bin/mariadb-dump bin/my_print_defaults; do
+  for program in sbin/mariadbd bin/mariadb bin/mariadb-dump bin/my_print_defaults bin/resolveip; do
     mv "$directory/root/usr/$program"{,.elf}
     printf '#!/bin/sh\nexec "%s" --library-path "%s" "%s" "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" \
       "$directory/root/usr/$program.elf" >"$directory/root/usr/$program"
