@@ -114,8 +114,12 @@ abstract class FencedTransactionContract {
         elect();
     }
 
+    /** Skips a test in which such a server would refuse a statement before fencing can. */
+    void assumeNoSnapshotIsolation() {}
+
     @Test
     void unfencedControlLosesAnUpdate() {
+        assumeNoSnapshotIsolation();
         work.unfenced(() -> increment(() -> succeed(work::unfenced)));
 
         assertThat(amount()).isOne();
@@ -149,6 +153,7 @@ abstract class FencedTransactionContract {
 
     @Test
     void exceptionNamesBothTokens() {
+        assumeNoSnapshotIsolation();
         long token = tokens.get();
 
         assertThatExceptionOfType(StaleTokenException.class)
@@ -272,6 +277,7 @@ abstract class FencedTransactionContract {
 
     @Test
     void formerHolderOfALockFailsAlthoughItsSuccessorHasDeletedTheRow() {
+        assumeNoSnapshotIsolation();
         context.getBean(FakeLocks.class).unnoticed.set(true);
 
         assertThatExceptionOfType(StaleTokenException.class)

@@ -270,8 +270,17 @@ class MariaDbFencedTransactionTests extends ServerTransactionContract {
                 .withMessageContaining("its first part");
     }
 
+    @Override
+    void assumeNoSnapshotIsolation() {
+        assumeTrue(
+                SERVER.query("show global variables where variable_name = 'innodb_snapshot_isolation' and value = 'ON'")
+                        .isEmpty(),
+                "The server has snapshot isolation");
+    }
+
     @Test
     void failedBatchAndLockTimeoutAreNotTakenForARollback() throws SQLException {
+        assumeNoSnapshotIsolation();
         outside.execute("create table if not exists item (id int primary key)");
         try (Connection other = SERVER.connect()) {
             other.setAutoCommit(false);
