@@ -94,7 +94,8 @@ final class Schema {
 
     private @Nullable SQLException prepare(Table table, String definition, boolean create) {
         SQLException failure = probe(names.of(table));
-        if (failure == null || !create) {
+        // H2 shows a table that another replica is creating before it has its key. The definition waits for that.
+        if (!create || (failure == null && platform != Platform.H2)) {
             return failure;
         }
         // Fails on PostgreSQL if another replica creates the table at the same time, so the second probe decides.
