@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.TestThreads;
+import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LockLostException;
 import io.omnipaxos.spring.StaleTokenException;
@@ -414,8 +415,10 @@ abstract class FencedTransactionContract {
                 .forEach(CompletableFuture::join);
     }
 
+    /** Stands for another node, so a virtual thread must not inherit the fencing of the calling work. */
     static CompletableFuture<Void> elsewhere(Runnable task) {
-        return CompletableFuture.runAsync(task, command -> THREADS.add(TestThreads.start(command)))
+        return CompletableFuture.runAsync(
+                        WorkContext.empty().wrap(task), command -> THREADS.add(TestThreads.start(command)))
                 .orTimeout(40, TimeUnit.SECONDS);
     }
 

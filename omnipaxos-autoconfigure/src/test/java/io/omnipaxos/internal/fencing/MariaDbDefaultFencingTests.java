@@ -34,7 +34,11 @@ class MariaDbDefaultFencingTests extends DefaultFencingContract {
         assertThatExceptionOfType(InvalidDataAccessApiUsageException.class)
                 .isThrownBy(() -> work.leader(() -> execute("insert into note values (1)", counted)))
                 .withMessageContaining("one transaction");
-        work.leaderInTransaction(() -> execute("insert into note values (2)", counted));
+        // MySQL's driver sends a query of its own before Statement.execute, but not before an update.
+        work.leaderInTransaction(() -> {
+            jdbc.update("insert into note values (2)");
+            jdbc.update(counted);
+        });
 
         assertThat(notes()).containsExactly(1, 2, 11);
     }
