@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import javax.sql.DataSource;
 import org.apache.catalina.webresources.TomcatURLStreamHandlerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -59,6 +60,10 @@ public final class Visit implements Function<String, Map<String, String>> {
         for (String name : beans.getBeanDefinitionNames()) {
             Object made = beans.containsSingleton(name) ? beans.getSingleton(name) : null;
             Class<?> type = made == null ? beans.getType(name, false) : made.getClass();
+            if (made instanceof DataSource) {
+                // The documented difference: it is a subclass that fences.
+                type = ClassUtils.getUserClass(made);
+            }
             facts.put("bean " + name, type == null ? "of an unknown type" : type.getName());
         }
         if (isPresent("org.springframework.boot.health.actuate.endpoint.HealthEndpoint")) {

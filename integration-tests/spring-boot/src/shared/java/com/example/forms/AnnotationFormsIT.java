@@ -142,7 +142,7 @@ class AnnotationFormsIT {
                 context.getBean(TestLeadership.class).elect();
             }
             switch (form.kind()) {
-                case TRANSACTION -> book(context, guard);
+                case TRANSACTION -> book(context, form, guard);
                 case SCHEDULE -> runSchedule(context, guard);
                 case EVENT -> publish(context);
                 case ASYNC -> {
@@ -159,7 +159,7 @@ class AnnotationFormsIT {
     }
 
     /** Writes to both databases, and then returns or fails. */
-    private static void book(ApplicationContext context, Guard guard) {
+    private static void book(ApplicationContext context, Form form, Guard guard) {
         List<Database> databases =
                 List.of(context.getBean("main", Database.class), context.getBean("orders", Database.class));
         List<Boolean> prepared =
@@ -179,9 +179,11 @@ class AnnotationFormsIT {
                             .toList());
         }
         boolean orders = begins(Probe.NOTES, "orders");
+        // By default, only a method that is seen to use a database has its table checked at startup.
+        boolean isChecked = guard.isFenced() || (guard != Guard.NONE && !form.source().contains("class Base { METHOD }"));
         assertThat(prepared)
                 .as("fencing tables after the startup")
-                .containsExactly(guard.isFenced() && !orders, guard.isFenced() && orders);
+                .containsExactly(isChecked && !orders, isChecked && orders);
     }
 
     /** Notes the first time of the repeated tasks or of the job, and runs the method on its scheduler. */

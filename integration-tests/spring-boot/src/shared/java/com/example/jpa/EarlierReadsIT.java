@@ -144,12 +144,12 @@ class EarlierReadsIT {
     }
 
     @Test
-    void embeddedValuesAndReferencesAreReplaced() {
-        elsewhere.update("update cart set city = 'new', customer_id = 2");
+    void referencesAreReplaced() {
+        elsewhere.update("update cart set customer_id = 2");
 
         shop.locked(() -> cart.address.street = "of" + cart.customer.id);
 
-        assertThat(stored("select city || street from cart")).containsExactly("newof2");
+        assertThat(stored("select city || street from cart")).containsExactly("oldof2");
     }
 
     @Test
@@ -255,12 +255,19 @@ class EarlierReadsIT {
     }
 
     @Test
-    void aMutableValueIsReplacedAndAChangeOfTheFormerOneIsRefused() {
-        byte[] former = cart.picture;
+    void aChangedArrayIsRefused() {
         elsewhere.update("update cart set picture = X'02'");
 
-        assertRefused(() -> former[0]++, "The caller has then changed the former object");
-        assertThat(cart.picture).containsExactly(2);
+        assertRefused(() -> {}, "has changed in the database, but is a mutable object");
+        assertThat(cart.picture).containsExactly(1);
+    }
+
+    @Test
+    void aChangedEmbeddedObjectIsRefused() {
+        elsewhere.update("update cart set city = 'new'");
+
+        assertRefused(() -> {}, "has changed in the database, but is a mutable object");
+        assertThat(cart.address.city).isEqualTo("old");
     }
 
     @Test
