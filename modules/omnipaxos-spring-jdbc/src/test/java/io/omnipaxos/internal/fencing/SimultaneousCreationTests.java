@@ -15,14 +15,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** H2 shows a table that another node is creating before it has its primary key. */
+@Tag("long")
 class SimultaneousCreationTests {
 
     private static final int NODES = 6;
-    private static final int ROUNDS = 60;
+    private static final int ROUNDS = 1000;
 
     @Test
     void allNodesCanUseTheTablesOfTheLog() throws Exception {
