@@ -180,8 +180,8 @@ class AnnotationFormsIT {
         }
         boolean orders = begins(Probe.NOTES, "orders");
         // By default, only a method that is seen to use a database has its table checked at startup.
-        boolean isChecked =
-                guard.isFenced() || (guard != Guard.NONE && !form.source().contains("class Base { METHOD }"));
+        boolean isAnnotated = form.source().matches("(?!class Base \\{ METHOD).*Transactional\\b.*");
+        boolean isChecked = guard.isFenced() || (guard != Guard.NONE && isAnnotated);
         assertThat(prepared)
                 .as("fencing tables after the startup")
                 .containsExactly(isChecked && !orders, isChecked && orders);
