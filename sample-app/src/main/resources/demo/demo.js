@@ -16,6 +16,10 @@ let shownStart = null;
 /** The latest state of the exports since there has been a quorum. */
 let knownOutage = null;
 
+/** The summary's tone and the states of the nodes, now and when an action failed. Its error goes when they change. */
+let shownState = null;
+let stateAtProblem = null;
+
 /** A duration of the endpoint. */
 const shown = duration => span(millis(duration));
 
@@ -44,7 +48,8 @@ function kindOf(node, holders) {
   if (!node.status) {
     return { name: 'silent', label: 'starting or busy' };
   }
-  return holders.get(LEADER_JOB) === node.pid ? { name: 'leader', label: 'cluster leader' } : { name: 'follower', label: 'follower' };
+  const standby = knownOutage?.standby.includes(node.pid) ? ' on standby' : '';
+  return holders.get(LEADER_JOB) === node.pid ? { name: 'leader', label: `cluster leader${standby}` } : { name: 'follower', label: `follower${standby}` };
 }
 
 /** Returns the element of a node in a container, and creates it from the template at first use. */
@@ -195,21 +200,22 @@ function showExports(nodes, outage) {
   byId('outage').disabled = true;
 }
 
-function showOutage({ active, failed, paused, overdue }) {
+function showOutage({ active, failed, paused, overdue, invalid, unfinished }) {
   const failures = `${count(failed, 'export')} failed.`;
-  const delays = Object.entries({ paused, overdue }).filter(([, number]) => number > 0).map(([state, number]) => `${count(number, 'export')} ${state}`);
+  const delays = Object.entries({ paused, overdue, invalid, unfinished }).filter(([, number]) => number > 0).map(([state, number]) => `${count(number, 'export')} ${state}`);
   setText(byId('exports'), active ? `The storage in Asia is down: ${failures}`
     : failed > 0 ? `The storage works, but ${failures}`
     : `A keyed job exports each tenant on its own schedule. ${delays.join(', ') || 'All exports are OK'}.`);
-  byId('exports').classList.toggle('problem', active || failed > 0);
-  byId('rerun').hidden = failed === 0;
-  setText(byId('rerun'), active ? 'See the cause in the live view' : 'Rerun all in the live view');
+  byId('exports').classList.toggle('problem', active || failed + invalid + unfinished > 0);
+  byId('rerun').hidden = failed + invalid + unfinished === 0;
+  setText(byId('rerun'), active || failed + unfinished === 0 ? 'See the cause in the live view' : 'Rerun all in the live view');
   setText(byId('outage'), active ? 'Repair the storage' : 'Make some tenants fail');
   byId('outage').disabled = false;
   byId('outage').onclick = () => act(active ? 'DELETE' : 'PUT', 'outage');
 }
 
 function showProblem(text) {
+  stateAtProblem = shownState;
   byId('problem').hidden = !text;
   setText(byId('problem'), text ?? '');
 }
@@ -235,6 +241,10 @@ function show({ nodes, canPause, settlements, outage, runs, faults, startedAt, n
     showMoves(byId('moves'), faults);
   }
   showSummary(...summaryOf(nodes, holders.get(LEADER_JOB), lastFailover(holders.get(LEADER_JOB), faults)));
+  shownState = [byId('summary').className, ...nodes.map(node => node.state)].join();
+  if (shownState !== stateAtProblem) {
+    showProblem(null);
+  }
   showSettlements(settlements);
   showExports(nodes, outage);
   showLinks(nodes, holders);
@@ -245,12 +255,13 @@ async function act(method, path) {
     const response = await fetch(path, { method });
     showProblem(response.ok ? null : (await response.json()).detail ?? 'The request was rejected.');
   } catch (unreachable) {
-    showProblem('The demo did not respond to this action.');
     showSilence();
+    showProblem('The demo did not respond to this action.');
   }
 }
 
 function showSilence() {
+  shownState = null;
   showSummary('lost', 'The demo is not responding. This page shows its last known state.');
 }
 

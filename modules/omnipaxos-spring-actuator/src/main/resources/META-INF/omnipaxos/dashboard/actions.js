@@ -27,23 +27,31 @@ function notify(button, tone, text) {
 
 let answer;
 
-/** The button that changes nothing comes first, and so has the focus. */
-async function confirm({ question, consequence, label, confirmLabel = label, isDestructive }) {
+/**
+ * Resolves to the action that the user has chosen, or to null. The button that changes nothing comes first, and so has the focus unless
+ * the question has inputs.
+ */
+async function confirm(action) {
+  const { question, consequence, label, confirmLabel = label, isDestructive, alternative, inputs, fieldsOf } = action;
   // The browser delays the close event of the previous question, which would otherwise answer this one.
   await answer;
   const dialog = byId('confirm');
-  dialog.replaceChildren(h('h2', { id: 'confirm-title' }, question), h('p', { id: 'confirm-text' }, consequence), h('div.buttons',
+  const form = h('form', { onsubmit: event => event.preventDefault() }, inputs?.());
+  dialog.replaceChildren(h('h2', { id: 'confirm-title' }, question), h('p', { id: 'confirm-text' }, consequence), form, h('div.buttons',
     h('button', { type: 'button', onclick: () => dialog.close('no') }, 'Go back'),
-    h(isDestructive ? 'button.primary.danger' : 'button.primary', { type: 'button', onclick: () => dialog.close('yes') }, confirmLabel)));
+    alternative && h('button', { type: 'button', onclick: () => dialog.close('alternative') }, alternative.label),
+    h(isDestructive ? 'button.primary.danger' : 'button.primary', { type: 'button', onclick: () => form.reportValidity() && dialog.close('yes') }, confirmLabel)));
   dialog.returnValue = 'no';
   dialog.showModal();
-  answer = new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true }));
-  return answer;
+  answer = new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue), { once: true }));
+  const choice = await answer;
+  return choice === 'yes' ? { ...action, fields: { ...action.fields, ...fieldsOf?.(Object.fromEntries(new FormData(form))) } }
+    : choice === 'alternative' ? alternative : null;
 }
 
 function explain(failure, { endpoint }) {
-  const unknown = `The outcome is unknown (${failure.message}). Check the state before you try again.`;
-  if (endpoint) {
+  const unknown = `The outcome is unknown (${failure.status ? failure.message : 'the node did not respond'}). Check the state before you try again.`;
+  if (endpoint && failure.status !== 0 && failure.status < 500) {
     const result = failure.isDenied || [404, 405].includes(failure.status) ? `The action was refused (${failure.message}).` : unknown;
     return `${result} Actions go to the actuator endpoint, which must be reachable and accept your login and this page's CSRF token. `
       + `To permit actions without it, ${OPT_IN}.`;
@@ -54,8 +62,9 @@ function explain(failure, { endpoint }) {
     : unknown;
 }
 
-async function perform(button, action, { cluster, onChange }) {
-  if (action.question && !await confirm(action)) {
+async function perform(button, offered, { cluster, onChange }) {
+  const action = offered.question ? await confirm(offered) : offered;
+  if (!action) {
     return;
   }
   notify(button, 'busy', 'Sending the request …');
@@ -73,7 +82,7 @@ async function perform(button, action, { cluster, onChange }) {
  * Returns a button, or nothing without write access.
  *
  * @param action with a label, its target in words, the fields of the request and a text for when it is `done`, unless the node's message says more; with a
- *   question and a consequence if it needs confirmation
+ *   question and a consequence if it needs confirmation. That may offer an `alternative` action, or have `inputs` for `fieldsOf`
  */
 export function actionButton(action, context, className = null) {
   return action && context.cluster.writable && h('button', {
@@ -81,8 +90,9 @@ export function actionButton(action, context, className = null) {
     key: action.key ?? action.label,
     class: className,
     'aria-label': `${action.label}: ${action.target}`,
-    disabled: context.isStale,
-    onclick: event => perform(event.currentTarget, action, context),
+    // A disabled button would lose the focus.
+    'aria-disabled': context.isStale && 'true',
+    onclick: event => !context.isStale && perform(event.currentTarget, action, context),
   }, action.label);
 }
 

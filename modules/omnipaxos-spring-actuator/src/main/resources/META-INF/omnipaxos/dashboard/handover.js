@@ -22,7 +22,7 @@ export function standbyButton({ pid, name, reachable, standby }, context) {
     label: 'Standby',
     question: `Put ${name} on standby?`,
     consequence: 'It hands over its leadership, names and keys, and takes none until it is resumed or restarted. '
-      + 'Running work that outlasts the drain timeout is interrupted. The node still votes, and serves locks and maps.',
+      + 'Runs of jobs finish first, and other work gets the drain timeout. The node still votes, and serves locks and maps.',
     fields: { action: 'standby', node: pid },
   };
   return actionButton(action && { ...action, key: 'standby', target: name }, context);

@@ -1,9 +1,11 @@
 /** The actions on a job or on one of its keys. See `actionButton`. */
+import { h } from './dom.js';
 import { titleOf } from './job-text.js';
 import { count, moment } from './text.js';
 
 /** A list offers to cancel only a run that has taken this long, so that its button does not change with every run. */
 const LONG_RUN_MILLIS = 10_000;
+const PAUSE = 'Scheduled times are skipped and retries wait until you resume, also after a restart. A run in progress continues.';
 
 /** An empty key is invalid, and a request without a key would concern the whole job. */
 function action(name, { job, key }, description, fields = {}) {
@@ -16,12 +18,35 @@ export function runNow(job) {
       label: 'Run now',
       done: `A run of ${titleOf(job)} is requested.`,
       question: `Run ${titleOf(job)} now?`,
-      consequence: 'One extra run starts as soon as the job is idle. The schedule does not change.',
+      consequence: 'One extra run starts as soon as the job is idle. The schedule does not change.'
+        + (job.unfinished > 0 ? ` It does not complete the ${count(job.unfinished, 'unfinished time')}, so a later rerun does that work too.` : ''),
+      alternative: job.unfinished > 0 && !job.paused && { label: 'Rerun unfinished', fields: { action: 'rerun-unfinished', job: job.job, key: job.key } },
     });
 }
 
+/** A time that may have succeeded is refused, unless the box is checked. */
+export function runForTime(job) {
+  return !job.keys && job.declared && job.schedules.some(schedule => schedule.startsWith('cron')) && action('run-job', job, {
+    label: 'Run for a time',
+    question: `Run ${titleOf(job)} for a past time?`,
+    consequence: 'The job runs with that scheduled time as soon as it is idle.',
+    inputs: () => [
+      h('label', 'Scheduled time, in the zone of this browser', h('input', { name: 'time', type: 'datetime-local', step: 1, required: true })),
+      h('label', h('input', { name: 'again', type: 'checkbox' }), 'Do the work a second time if this time has succeeded')],
+    fieldsOf: ({ time, again }) => ({ action: again ? 'run-job-again' : 'run-job', time: new Date(time).toISOString() }),
+  });
+}
+
+export function pauseOrResumeAll(jobs) {
+  const target = 'all jobs';
+  return [
+    { label: 'Pause all', target, fields: { action: 'pause-all-jobs' }, question: 'Pause all jobs?', consequence: PAUSE },
+    jobs.some(job => job.paused) && { label: 'Resume all', target, fields: { action: 'resume-all-jobs' }, question: 'Resume all jobs?',
+      consequence: 'This includes the jobs that were paused one by one.' }];
+}
+
 export function rerun(job, time) {
-  return action('rerun-job', job, {
+  return job.state !== 'UNDECLARED' && action('rerun-job', job, {
     label: 'Rerun',
     done: `A rerun of ${titleOf(job)} for ${moment(time)} is requested.`,
     target: `${titleOf(job)} for ${moment(time)}`,
@@ -37,7 +62,7 @@ export function rerunLast(job) {
 /** Reruns the failed and missed keys of a job, or those of one cause. */
 export function rerunKeys(job, cause = null) {
   const number = cause ? cause.count : (job.keys?.failed ?? 0) + (job.keys?.missed ?? 0);
-  return number > 0 && action('rerun-keys', job, {
+  return number > 0 && !job.paused && action('rerun-keys', job, {
     key: 'rerun-keys',
     label: cause ? 'Rerun' : 'Rerun all',
     target: `${count(number, 'key')} of ${job.job}`,
@@ -48,24 +73,24 @@ export function rerunKeys(job, cause = null) {
 }
 
 export function rerunUnfinished(job, number) {
-  return !job.paused && action('rerun-unfinished', job, {
+  return number > 0 && !job.paused && job.state !== 'UNDECLARED' && action('rerun-unfinished', job, {
     label: 'Rerun unfinished',
     question: `Rerun ${count(number, 'unfinished time')} of ${titleOf(job)}?`,
     consequence: `Each runs with its scheduled time, the oldest first${job.keys ? ', unless its key is paused' : ''}. Work that an earlier attempt completed may be repeated.`,
   });
 }
 
-/** Dismisses one unfinished time, or all. */
-export function dismiss(job, time = null) {
-  const target = time ? `${titleOf(job)} for ${moment(time)}` : `all unfinished times of ${titleOf(job)}`;
+/** Dismisses one unfinished time, or those of a list, but none that is added while the question is open. */
+export function dismiss(job, { time, total, dropped, asOf }) {
+  const target = time ? `${titleOf(job)} for ${moment(time)}` : `${count(total + dropped, 'unfinished time')} of ${titleOf(job)}`;
   return action('dismiss-unfinished', job, {
     label: time ? 'Dismiss' : 'Dismiss all',
     target,
     done: `Dismissed ${target}.`,
     isDestructive: true,
     question: `Dismiss ${target}?`,
-    consequence: 'The work stays undone, and is no longer listed or counted. This cannot be undone.',
-  }, { time });
+    consequence: 'The work stays undone, and is no longer listed, counted or retried. This cannot be undone.',
+  }, { time, asOf });
 }
 
 /** The time makes sure that a later run is not cancelled instead. */
@@ -105,7 +130,7 @@ export function pauseOrResume(job) {
     label: 'Pause',
     done: `Paused ${titleOf(job)}.`,
     question: job.keys ? `Pause ${job.job} with its ${count(job.keys.total, 'key')}?` : `Pause ${titleOf(job)}?`,
-    consequence: 'Scheduled times are skipped until you resume the job, also after a restart. A run in progress continues.',
+    consequence: PAUSE,
   });
 }
 
@@ -113,6 +138,7 @@ export function pauseOrResume(job) {
 export function suggestedAction(job, now) {
   const isLong = job.state === 'HUNG' || job.waitingFor || now - Date.parse(job.runningSince) > LONG_RUN_MILLIS;
   const suggested = (isLong && cancel(job)) || (job.paused && pauseOrResume(job)) || (job.state === 'FAILED' && rerunLast(job))
+    || (job.state === 'UNFINISHED' && rerunUnfinished(job, job.unfinished))
     || (job.keys ? rerunKeys(job) : runNow(job));
   // The button keeps the focus when its action changes.
   return suggested && { ...suggested, key: 'suggested' };

@@ -2,7 +2,7 @@
 import { actionButton, actionColumn } from './actions.js';
 import { h } from './dom.js';
 import { rerun } from './job-actions.js';
-import { TRIGGERS, causeOf, handoverOf, reasonOf } from './job-text.js';
+import { causeOf, handoverOf, reasonOf, triggerOf } from './job-text.js';
 import { badge, nodeLabel } from './parts.js';
 import { table } from './table.js';
 import { count, millis, moment, span } from './text.js';
@@ -23,7 +23,7 @@ function runEntry(run, offerRerun, cluster) {
     at,
     key: `${run.startedAt} ${run.fencingToken}`,
     outcome: run.outcome,
-    time: [moment(run.scheduledTime), h('small', [TRIGGERS[run.trigger], isLate && `started ${moment(at)}`].filter(Boolean).join(', '))],
+    time: [moment(run.scheduledTime), h('small', [triggerOf(run), isLate && `started ${moment(at)}`].filter(Boolean).join(', '))],
     node: nodeLabel(run.node, cluster),
     token: run.fencingToken,
     duration: span(isRunning ? Math.max(0, cluster.now - at) : millis(run.duration)),

@@ -1,7 +1,7 @@
 /** The table of jobs, which also lists the keys of a keyed job. */
 import { actionButton, actionColumn } from './actions.js';
 import { h } from './dom.js';
-import { suggestedAction } from './job-actions.js';
+import { pauseOrResumeAll, suggestedAction } from './job-actions.js';
 import { causeOf, dueOf, keyCounts, scheduleOf, stateOf, waitOf } from './job-text.js';
 import { legend, smallTimeline } from './job-timeline.js';
 import { badge, choice, labelOf, nodeLabel, panel, when } from './parts.js';
@@ -11,7 +11,7 @@ import { linkTo } from './route.js';
 import { filterField, pagedTable, sortChoice } from './table.js';
 import { count, relative, roughly } from './text.js';
 
-const STATES = ['FAILED', 'HUNG', 'OVERDUE', 'MISSED', 'INVALID', 'PAUSED', 'RUNNING', 'OK'];
+const STATES = ['FAILED', 'HUNG', 'OVERDUE', 'MISSED', 'INVALID', 'PAUSED', 'UNFINISHED', 'RUNNING', 'OK'];
 const FILTERS = { '': 'All', PROBLEM: 'Problems', ...Object.fromEntries(STATES.map(state => [state, labelOf(state)])) };
 const ORDERS = { state: 'Problems first', name: 'Name', next: 'Next run', last: 'Last run' };
 
@@ -21,7 +21,7 @@ function noteOf(job, cluster) {
     || (job.state === 'FAILED' && causeOf(job.lastRun))
     || (job.runningSince && `${job.state === 'RUNNING' ? '' : 'running '}for ${roughly(cluster.now - Date.parse(job.runningSince))}`)
     || (job.runRequested && 'Run requested')
-    || (job.unfinished > 0 && ['OK', 'PAUSED'].includes(job.state) && count(job.unfinished, 'unfinished time'))
+    || (job.unfinished > 0 && ['UNFINISHED', 'PAUSED'].includes(job.state) && count(job.unfinished + job.dropped, 'unfinished time'))
     || (job.problem && job.state !== 'PAUSED' && briefText(job.problem, cluster));
 }
 
@@ -54,7 +54,8 @@ function keepInPlace(items) {
 export function jobTable(noun, page, empty, context) {
   const { params } = context;
   const id = `${noun.toLowerCase()}s`;
-  const tools = [page.items.length > 0 && legend(), filterField(`Filter ${id}`, params), choice('Show', 'state', FILTERS, params.state ?? ''), sortChoice(ORDERS, params)];
+  const tools = [page.items.length > 0 && legend(), filterField(`Filter ${id}`, params), choice('Show', 'state', FILTERS, params.state ?? ''), sortChoice(ORDERS, params),
+    noun === 'Job' && page.total > 1 && pauseOrResumeAll(page.items).map(action => actionButton(action, context))];
   const rowOf = job => ({ key: job.key ?? job.job, 'data-name': job.key ?? job.job });
   const items = page.items.map(job => (job.key === null && !job.keys ? bestKnown(job) : job));
   if ((params.sort ?? 'state') === 'state') {

@@ -16,7 +16,11 @@ const HANDOVERS = {
   NEW_TOKEN: 'the same node was elected again',
 };
 
-export const TRIGGERS = { CATCH_UP: 'catch-up', RERUN: 'automatic rerun', MANUAL: 'requested', MANUAL_RERUN: 'requested rerun' };
+const TRIGGERS = { CATCH_UP: 'catch-up', RERUN: 'automatic rerun', MANUAL: 'requested', MANUAL_RERUN: 'requested rerun' };
+
+export function triggerOf({ trigger, attempt }) {
+  return trigger === 'MANUAL_RERUN' && attempt > 1 ? `attempt ${attempt}` : TRIGGERS[trigger];
+}
 
 export function titleOf({ job, key }) {
   return key === null || key === undefined ? job : `${job} / ${key}`;
@@ -31,7 +35,7 @@ const lacksLeader = (job, cluster) => !cluster.leader || (job.leadership && !job
 /** The node's state, made more precise. Of a job without a record, other nodes know only that it has a holder. */
 export function stateOf(job, cluster) {
   const isUnlisted = job.state === 'INVALID' && job.keys?.invalid === 0;
-  if ((isUnlisted || ['OK', 'RUNNING'].includes(job.state)) && lacksLeader(job, cluster)) {
+  if ((isUnlisted || ['OK', 'RUNNING', 'UNFINISHED'].includes(job.state)) && lacksLeader(job, cluster)) {
     return 'NO_LEADER';
   }
   if (isUnlisted) {

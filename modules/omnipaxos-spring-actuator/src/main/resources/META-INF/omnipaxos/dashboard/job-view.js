@@ -1,7 +1,7 @@
 /** The details of a job, of a keyed job with its keys, or of one key. */
 import { actionButton } from './actions.js';
 import { h } from './dom.js';
-import { cancel, pauseOrResume, rerunKeys, rerunLast, runNow } from './job-actions.js';
+import { cancel, pauseOrResume, rerunKeys, rerunLast, runForTime, runNow } from './job-actions.js';
 import { jobCauses } from './job-causes.js';
 import { jobHistory, originOf } from './job-history.js';
 import { jobTable } from './job-table.js';
@@ -20,7 +20,7 @@ export async function load(params) {
   const target = { job: params.job, key: params.key };
   const detail = await read('job', target);
   // In a rolling update, the responding node may lack this section.
-  detail.unfinished = detail.summary.unfinished > 0 && await read('unfinished', { ...target, limit: SHOWN_TIMES }).catch(() => null);
+  detail.unfinished = (detail.summary.unfinished > 0 || detail.summary.dropped > 0) && await read('unfinished', { ...target, limit: SHOWN_TIMES }).catch(() => null);
   const { summary: job } = detail;
   if (job.keys) {
     // The keys are shown also if the responding node is still reading the errors of many keys.
@@ -46,6 +46,7 @@ function heading(job, context) {
       actionButton(rerunKeys(job), context, 'primary'),
       actionButton(cancel(job), context, job.state === 'HUNG' ? 'primary danger' : 'danger'),
       actionButton(runNow(job), context),
+      actionButton(runForTime(job), context),
       actionButton(pauseOrResume(job), context)));
 }
 

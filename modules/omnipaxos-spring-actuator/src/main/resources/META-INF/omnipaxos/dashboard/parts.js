@@ -6,7 +6,7 @@ import { inWords, moment, relative } from './text.js';
 /** Each tone has a symbol as well as a colour. */
 const TONES = {
   bad: ['FAILED', 'HUNG', 'OVERDUE', 'INVALID', 'TIMED_OUT', 'INTERRUPTED', 'VACANT', 'UNREACHABLE', 'RESTARTING', 'NO_LEADER', 'KEYS_NOT_LISTED'],
-  warn: ['MISSED', 'CANCELLED', 'REVOKED', 'STUCK', 'STOPPING'],
+  warn: ['MISSED', 'UNFINISHED', 'CANCELLED', 'REVOKED', 'STUCK', 'STOPPING'],
   good: ['OK', 'SUCCEEDED', 'COMPLETED', 'REACHABLE'],
   busy: ['RUNNING', 'HELD'],
   paused: ['PAUSED'],

@@ -2,6 +2,7 @@ package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.callback.LeadershipCallbacks;
 import io.omnipaxos.internal.directory.NodeDirectory;
+import io.omnipaxos.internal.fencing.TestKit;
 import io.omnipaxos.internal.jdbc.log.LogDatabase;
 import io.omnipaxos.internal.node.ContextServices;
 import io.omnipaxos.internal.node.NodeSource;
@@ -142,7 +143,14 @@ class DatabaseConfiguration {
                     throw new OmniPaxosStartupException(List.of(fault));
                 });
         ShutdownBudget.warn(omniPaxosNodeSettings, context);
-        IgnoredProperties.warn(environment, "database", EMBEDDED_ONLY);
+        // The test kit sets the type of the storage.
+        boolean isTest = context.containsBean(TestKit.BEAN_NAME);
+        IgnoredProperties.warn(
+                environment,
+                "database",
+                EMBEDDED_ONLY.stream()
+                        .filter(name -> !(isTest && name.equals("storage.type")))
+                        .toList());
         DefaultCluster defaultCluster = new DefaultCluster(context);
         // The nodes of an embedded cluster could still be running, and the database would not know of their leader.
         NodeSettings settings = IgnoredProperties.withValue(environment, List.of("peers", "cluster-size", "join"))

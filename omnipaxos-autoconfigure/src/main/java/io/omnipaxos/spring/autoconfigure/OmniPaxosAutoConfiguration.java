@@ -118,6 +118,7 @@ public final class OmniPaxosAutoConfiguration {
     /** Also without a node, so that an application that injects it starts in its tests. */
     @Bean
     @Lazy
+    @ConditionalOnMissingBean(name = "omniPaxosStandby")
     Standby omniPaxosStandby(
             StandbyRecords omniPaxosStandbyRecords,
             NodeDirectory omniPaxosNodeDirectory,

@@ -54,6 +54,7 @@ final class NamedLeadership implements Grantor {
     private volatile @Nullable Attachment attached;
     private @Nullable Leader reported;
     private @Nullable Move move;
+    private @Nullable CompletableFuture<Void> idleMoment;
     private long endedToken;
     private boolean declared;
     private boolean wanted;
@@ -242,14 +243,14 @@ final class NamedLeadership implements Grantor {
         }
         Candidacy candidacy = declared ? names.candidacies.of(name, token > endedToken) : Candidacy.NONE;
         wanted = candidacy != Candidacy.NONE;
+        idleMoment = grant != null && names.candidacies.mustMove(name) ? idleMoment : null;
         if (grant != null && !names.candidacies.keeps(name)) {
             drain(0, false, "this node is no longer a candidate");
             ifAwake(LocalLeadership::limitHandover);
         } else if (grant != null && !declared) {
             drain(0, false, "it is no longer declared");
         } else if (grant != null && session != null && names.shouldStepAside(name, session)) {
-            drain(0, false, "this node steps aside");
-            ifAwake(LocalLeadership::limitHandover);
+            stepAside(attachment.directory.isOnStandby());
         } else if (grant == null && session != null && token > endedToken) {
             if (candidacy == Candidacy.NONE || names.shouldStepAside(name, session)) {
                 endedToken = token;
@@ -259,6 +260,26 @@ final class NamedLeadership implements Grantor {
         }
         reportLeader(attachment);
         return session == null ? null : update(table.candidates(name).get(session.id()), candidacy, token);
+    }
+
+    /** A standby interrupts no run. Other jobs of the name continue until an idle moment, but a key has none. */
+    private void stepAside(boolean onStandby) {
+        LocalLeadership awake = local;
+        if (awake == null || !onStandby) {
+            drain(0, false, "this node steps aside");
+            ifAwake(LocalLeadership::limitHandover);
+            return;
+        }
+        if (idleMoment == null) {
+            idleMoment = KeyNames.isInternal(name) ? NO_CALL : awake.idleMoment();
+            if (!idleMoment.isDone()) {
+                var _ = idleMoment.thenRun(() -> names.changed(name));
+            }
+        }
+        if (idleMoment.isDone() && move == null) {
+            drain(0, false, "this node is on standby");
+            awake.limitHandoverAfterRuns();
+        }
     }
 
     private @Nullable NameUpdate update(@Nullable Candidacy stored, Candidacy candidacy, long token) {

@@ -95,7 +95,9 @@ final class DatabaseLeadership {
         reportLeader(
                 cluster.equals(ClusterView.NONE) || leadership.local().isSuspended()
                         ? "this replica cannot read the log in the database, or was paused"
-                        : "the leader has handed over, or its session has ended");
+                        : leaderSeenNanos == null
+                                ? "the leader has handed over"
+                                : "the leader has stopped renewing its session");
         if (cluster.others().stream().noneMatch(ClusterView.Other::candidate)) {
             // A replica that is shutting down has no successor to wait for.
             leadership.stopWaitingForSuccessor();

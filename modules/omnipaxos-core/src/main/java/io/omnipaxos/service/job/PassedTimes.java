@@ -34,6 +34,11 @@ public record PassedTimes(long first, long last, long count, Reason reason, Stri
         public boolean isMissed() {
             return missed;
         }
+
+        /** Whether such a time was skipped although nobody has chosen that. */
+        public boolean isBehindWork() {
+            return this == PREVIOUS_RUN || this == SCHEDULER_BUSY;
+        }
     }
 
     /** Creates times for a {@code JobCommand.Advance}, which supplies the schedule. */

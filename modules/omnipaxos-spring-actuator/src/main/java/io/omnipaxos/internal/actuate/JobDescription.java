@@ -53,6 +53,7 @@ public record JobDescription(
      * One run.
      *
      * @param trigger a {@link RunRecord.Trigger}
+     * @param attempt 1, or more for a retry or an automatic rerun
      * @param outcome a {@link RunRecord.Outcome}
      * @param duration null unless its node has reported the end
      * @param host null for a run that was recorded below feature level 3
@@ -66,6 +67,7 @@ public record JobDescription(
             long node,
             long fencingToken,
             String trigger,
+            int attempt,
             String outcome,
             @Nullable String duration,
             @Nullable String error,
@@ -82,6 +84,7 @@ public record JobDescription(
                     run.claim().node(),
                     run.id().token(),
                     run.claim().trigger().name(),
+                    run.claim().attempt(),
                     run.outcome().name(),
                     run.durationMillis() < 0
                             ? null

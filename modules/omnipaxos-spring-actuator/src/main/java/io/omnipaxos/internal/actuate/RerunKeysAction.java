@@ -31,12 +31,9 @@ final class RerunKeysAction {
                     "write the keyed job and optionally the id of a cause, as in {\"action\":\"rerun-keys\",\"job\":\"export\"};"
                             + " rerun-job reruns one key or time");
         }
-        if (jobs == null) {
-            throw new ActionRefusedException(
-                    409, "this node keeps no run records: omnipaxos.scheduling.record-runs is false");
-        }
+        ScheduledJobs recorded = JobActions.require(jobs);
         String name = job.strip();
-        return JobActions.explained(id == null ? jobs.rerunKeys(name) : jobs.rerunKeys(name, id))
+        return JobActions.explained(id == null ? recorded.rerunKeys(name) : recorded.rerunKeys(name, id))
                 .thenApply(reruns -> describe(name, id, reruns))
                 .completeOnTimeout(
                         ActionDescription.continues(

@@ -40,7 +40,7 @@ public abstract class DashboardDataController {
     /** Access to the page does not permit changes of the membership. */
     private static final String ACTIONS =
             "resign|transfer|run-job|rerun-job|rerun-keys|pause-job|resume-job|cancel-job|release-lock|forget-run-once"
-                    + "|rerun-unfinished|dismiss-unfinished|standby|resume-node";
+                    + "|rerun-unfinished|dismiss-unfinished|standby|resume-node|run-job-again|pause-all-jobs|resume-all-jobs";
 
     /** Not the application's mapper, because the page relies on the names of the fields. */
     private final BiFunction<String, Map<String, String>, Reply> sections;

@@ -81,7 +81,8 @@ public class EndpointPageActions implements PageActions, SmartInitializingSingle
                 fields.get("time"),
                 fields.get("id"),
                 fields.get("from"),
-                fields.get("node"));
+                fields.get("node"),
+                fields.get("asOf"));
         return ResponseEntity.status(response.getStatus()).body(response.getBody());
     }
 }

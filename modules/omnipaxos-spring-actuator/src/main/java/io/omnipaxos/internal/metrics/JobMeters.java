@@ -48,7 +48,9 @@ public final class JobMeters implements AutoCloseable {
                 job,
                 keyed.isPresent()
                         ? () -> keyed.map(report -> report.sum().figures())
-                        : () -> jobs.find(job).map(JobFigures::of));
+                        : () -> jobs.find(job)
+                                .map(status -> JobFigures.of(
+                                        status, jobs.node().unfinished().of(job))));
         gauges.add(
                 "overdue",
                 "seconds",
@@ -59,7 +61,7 @@ public final class JobMeters implements AutoCloseable {
         gauges.add(
                 "failures",
                 null,
-                "Failed, timed-out or interrupted runs since the last success, up to 10",
+                "Failed, timed-out or interrupted runs since the last success, up to 10. It is 0 while retries follow them",
                 JobFigures::failures);
         gauges.add("paused", null, "1 while an operator has paused the job", figures -> figures.paused() ? 1 : 0);
         addUnfinished(gauges, () -> jobs.node().unfinished().sum(job));
@@ -87,7 +89,7 @@ public final class JobMeters implements AutoCloseable {
 
     private static void addUnfinished(Gauges gauges, Supplier<UnfinishedReport.Sum> sum) {
         String unfinished =
-                "Cron times that have neither succeeded nor been dismissed. A frequent schedule has several times in an hour";
+                "Cron times that have neither succeeded nor been dismissed, and that no retry follows. A frequent schedule has several times in an hour";
         gauges.add("unfinished", null, unfinished, figures -> sum.get().infrequent(), "frequent", "false");
         gauges.add("unfinished", null, unfinished, figures -> sum.get().frequent(), "frequent", "true");
         gauges.add(

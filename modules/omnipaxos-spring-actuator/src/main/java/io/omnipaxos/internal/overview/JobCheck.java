@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param problems worst first
  * @param keyed null unless it is a keyed job
- * @param unfinished the number of its unfinished times
+ *
  */
 record JobCheck(
         JobStatus status,
@@ -30,7 +30,7 @@ record JobCheck(
         JobRow row,
         List<Problem> problems,
         KeyScan.@Nullable Sum keyed,
-        long unfinished) {
+        UnfinishedReport.Sum unfinished) {
 
     static JobCheck of(JobCondition job) {
         String name = job.status().name();
@@ -42,7 +42,7 @@ record JobCheck(
         if (row.isIn(JobState.PAUSED)) {
             problems.add(paused(name));
         }
-        return new JobCheck(job.status(), job.record(), row, problems, null, 0);
+        return new JobCheck(job.status(), job.record(), row, problems, null, UnfinishedReport.Sum.NONE);
     }
 
     /** A keyed job has the problems of its keys and of its supplier. */
@@ -64,20 +64,23 @@ record JobCheck(
             keys.sorted().forEach(first -> problems.add(paused(first.name()).times(keys.seen())));
         }
         problems.sort(Comparator.comparing(Problem::kind));
-        return new JobCheck(keyed.status(), record, keyed.row(), problems, keyed, 0);
+        return new JobCheck(keyed.status(), record, keyed.row(), problems, keyed, UnfinishedReport.Sum.NONE);
     }
 
-    /** Unfinished times are a problem of their own once no failure stands for them, unless the next run follows within the hour. */
+    /** Unfinished times are a problem of their own once no failure stands for them. */
     JobCheck with(UnfinishedReport.Sum times) {
         List<Problem> all = new ArrayList<>(problems);
         boolean isReported = row.isIn(JobState.FAILED) || row.isIn(JobState.MISSED);
-        if (times.infrequent() > 0 && !isReported && row.state() != JobState.UNDECLARED) {
-            String message = (times.count() == 1 ? "1 earlier time is" : times.count() + " earlier times are")
-                    + " unfinished. Use rerun-unfinished or dismiss-unfinished";
+        long count = times.count() + times.dropped();
+        if (count > 0 && !isReported && row.state() != JobState.UNDECLARED) {
+            String message = (count == 1 ? "1 earlier time is" : count + " earlier times are") + " unfinished. "
+                    + (times.frequent() + times.infrequent() + times.dropped() == 0
+                            ? "A retry follows"
+                            : "Use rerun-unfinished or dismiss-unfinished");
             all.add(Problem.of(Kind.JOB_UNFINISHED, Severity.WARNING, message, null)
                     .onJob(KeyNames.jobOf(status.name()), KeyNames.keyOf(status.name()), null));
         }
-        return new JobCheck(status, record, row, all, keyed, times.count());
+        return new JobCheck(status, record, count > 0 ? row.withUnfinished() : row, all, keyed, times);
     }
 
     private static Problem problem(JobProblem reported, String name) {

@@ -60,7 +60,8 @@ final class JobPages {
             List<Run> runs,
             List<Passed> passed,
             @Nullable Keys keys,
-            long unfinished) {}
+            long unfinished,
+            long dropped) {}
 
     /** See {@link JobWait}. */
     @StableJson
@@ -219,7 +220,8 @@ final class JobPages {
                 Timeline.runs(ran, maxRuns, detailed),
                 Timeline.passed(passed, maxRanges, detailed),
                 keys == null ? null : describe(keys),
-                job.unfinished());
+                job.unfinished().count(),
+                job.unfinished().dropped());
     }
 
     private List<Timeline> timelines(KeyScan.Sum keyed, ToLongFunction<JobRow> time, int limit) {

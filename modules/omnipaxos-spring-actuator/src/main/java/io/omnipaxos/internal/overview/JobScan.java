@@ -59,8 +59,12 @@ public final class JobScan {
         NodeJobs node = jobs.node();
         return node.keyedJob(job.name())
                 .map(report -> JobCheck.ofKeyed(record, report.sum()))
-                .orElseGet(() -> JobCheck.of(
-                        JobCondition.of(job, record, runsElsewhere, node.clock().millis())))
+                .orElseGet(() -> JobCheck.of(JobCondition.of(
+                        job,
+                        record,
+                        node.unfinished().of(job.name()),
+                        runsElsewhere,
+                        node.clock().millis())))
                 .with(node.unfinished().sum(job.name()));
     }
 }

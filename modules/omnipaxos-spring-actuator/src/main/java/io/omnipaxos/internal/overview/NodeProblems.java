@@ -26,7 +26,8 @@ final class NodeProblems {
             return List.of(cluster(Severity.ERROR, failure == null ? "this node is not running" : failure, self));
         }
         if (status.leader() == null) {
-            String advice = embedded ? status.cluster().advice() : "Check the connection to the database";
+            String advice =
+                    embedded ? withoutRecovery(status.cluster().advice()) : "Check the connection to the database";
             problems.add(cluster(
                     Severity.ERROR,
                     "no leader is known, so no leader-only work starts" + (advice == null ? "" : ". " + advice),
@@ -53,6 +54,15 @@ final class NodeProblems {
                             problems.add(cluster(Severity.WARNING, message, new Node(member.pid(), member.name()))));
         }
         return List.copyOf(problems);
+    }
+
+    /** A recovery loses data, so a page that is open during each outage must not suggest it. */
+    private static @Nullable String withoutRecovery(@Nullable String advice) {
+        return advice == null
+                ? null
+                : advice.replaceFirst(
+                        "If (the quorum is lost|no node has data|all data is lost).*",
+                        "Only if nodes are lost for good, read cluster.advice at the endpoint");
     }
 
     private static String quorum(NodeStatus status, List<Member> members) {

@@ -53,6 +53,6 @@ class JobActionsTests {
                         CompletableFuture::new,
                         mock(AdvertisedUrls.class),
                         Duration.ofSeconds(10))
-                .actOnJob("pause-job", JOB, null, null, jobs, null);
+                .actOnJob("pause-job", JOB, null, null, null, jobs, null);
     }
 }

@@ -10,6 +10,7 @@ import io.omnipaxos.internal.jobs.report.JobState;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.report.KeyScan;
 import io.omnipaxos.internal.overview.JobScan;
+import io.omnipaxos.internal.service.job.OpenTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Started;
@@ -127,6 +128,7 @@ class KeyEdgeCaseTests {
                         .isEqualTo(JobCondition.of(
                                         node.jobs.find(row.name()).orElseThrow(),
                                         node.jobs.record(row.name()),
+                                        OpenTimes.NONE,
                                         other -> false,
                                         0)
                                 .row()));

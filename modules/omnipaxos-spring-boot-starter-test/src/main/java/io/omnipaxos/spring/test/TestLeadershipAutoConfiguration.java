@@ -24,6 +24,7 @@ import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosConfig;
 import io.omnipaxos.spring.node.ClusterReconfiguration;
+import io.omnipaxos.spring.node.Standby;
 import io.omnipaxos.spring.state.MapStateMachine;
 import io.omnipaxos.spring.state.ReplicatedLog;
 import io.omnipaxos.statemachine.StateMachine;
@@ -100,6 +101,12 @@ final class TestLeadershipAutoConfiguration {
     TestLeadership testLeadership(
             LeadershipCallbacks callbacks, TestNode node, TestSessions sessions, LeaderTasks tasks) {
         return new TestLeadership(callbacks, sessions.observers(), node, sessions.names(), sessions.locks(), tasks);
+    }
+
+    @Bean
+    @Lazy
+    Standby omniPaxosStandby(TestLeadership leadership) {
+        return leadership.standby();
     }
 
     @Bean

@@ -45,7 +45,7 @@ public final class BulkReruns {
                     new IllegalStateException("This node is still requesting these reruns for the job " + job));
         }
         return new JobInterventions(environment)
-                .currentRecord(job, "Rerunning keys")
+                .currentRecord(job)
                 .thenApplyAsync(
                         current -> requestAll(job, keys, cause),
                         task -> THREADS.newThread(task).start())

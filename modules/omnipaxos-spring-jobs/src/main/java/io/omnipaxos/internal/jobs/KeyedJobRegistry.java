@@ -100,6 +100,17 @@ final class KeyedJobRegistry {
         return runner == null || key == null ? null : runner.group().job(key);
     }
 
+    /** Whether this is the name of a key that no node lists. */
+    boolean isRemoved(String name, Clock clock) {
+        String key = KeyNames.keyOf(name);
+        return key != null
+                && isKey(name)
+                && report(KeyNames.jobOf(name), clock)
+                        .flatMap(keys -> keys.find(key))
+                        .filter(status -> status.declared() || runsElsewhere.test(status))
+                        .isEmpty();
+    }
+
     /** The sum over all keys of a keyed job, or 0 for another name. */
     long count(String job, JobCounter counter) {
         KeyedJobRunner runner = runners.get(job);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,11 @@ public final class UnfinishedReruns {
     private final String job;
     private final AtomicInteger requested = new AtomicInteger();
 
-    public UnfinishedReruns(JobEnvironment environment, String job) {
+    private final Predicate<String> isRemoved;
+
+    /** @param isRemoved whether no node lists a key */
+    public UnfinishedReruns(JobEnvironment environment, String job, Predicate<String> isRemoved) {
+        this.isRemoved = isRemoved;
         this.records = environment.records();
         this.interventions = new JobInterventions(environment);
         this.job = job;
@@ -34,7 +39,7 @@ public final class UnfinishedReruns {
     /** Implements {@code ScheduledJobs.rerunUnfinished}. */
     public CompletableFuture<Integer> request() {
         return interventions
-                .currentRecord(job, "Rerunning times")
+                .currentRecord(job)
                 .thenCompose(record -> {
                     if (KeyedRecord.view(record, records.record(KeyNames.jobOf(job)))
                             .paused()) {
@@ -43,6 +48,7 @@ public final class UnfinishedReruns {
                     }
                     return requestAll(records.openTimesWithKeys(job)
                             .map(Map.Entry::getKey)
+                            .filter(isRemoved.negate())
                             .toList());
                 })
                 .whenComplete((done, failure) -> LOGGER.info(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * one after another. A slow listener delays no job, and its exception is logged.
  *
  * <p>The events are {@link JobFailedEvent}, {@link JobTimedOutEvent}, {@link JobInterruptedEvent} and {@link JobMissedEvent}. Missed times
- * are reported only when the job has a leader again.
+ * are reported only when the job has a leader again, and a failure or timeout only if no retry follows.
  */
 public interface JobEvent {
 

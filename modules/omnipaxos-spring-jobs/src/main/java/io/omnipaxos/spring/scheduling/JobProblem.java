@@ -50,7 +50,7 @@ public record JobProblem(Reason reason, Instant since, Duration duration, String
         INVALID_KEY,
         /** This node cannot list the keys of a keyed job. */
         KEYS_NOT_LISTED,
-        /** The job {@linkplain JobWait waits} for the run of a node that does not respond, as {@code waitForUnfinished} demands. */
+        /** The job {@linkplain JobWait waits} for the run of a node that does not respond. */
         WAITING_FOR_NODE
     }
 }

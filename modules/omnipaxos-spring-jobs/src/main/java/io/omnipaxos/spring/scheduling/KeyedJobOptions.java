@@ -1,6 +1,7 @@
 package io.omnipaxos.spring.scheduling;
 
 import io.omnipaxos.internal.jobs.keys.KeyedOptions;
+import io.omnipaxos.internal.service.job.Retries;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,9 @@ public final class KeyedJobOptions {
     private @Nullable Duration timeout;
     private boolean catchUp;
     private boolean rerunInterrupted;
+    private long maxRetries;
+    private Duration delay = Retries.DEFAULT_DELAY;
+    private Duration maxDelay = Retries.LONGEST_DELAY;
     private boolean waitForUnfinished;
     private boolean fenced;
     private boolean unfenced;
@@ -79,6 +83,30 @@ public final class KeyedJobOptions {
     public KeyedJobOptions rerunInterrupted() {
         KeyedJobOptions copy = copy();
         copy.rerunInterrupted = true;
+        return copy;
+    }
+
+    /**
+     * Tries a time again that has failed, timed out or was interrupted, as {@link io.omnipaxos.spring.LeaderOnly#maxRetries()} does. The
+     * handler must be idempotent, or the job {@link #transactional()}. The runs of a fixed rate or delay are not retried.
+     */
+    public KeyedJobOptions maxRetries(long retries) {
+        KeyedJobOptions copy = copy();
+        copy.maxRetries = retries;
+        return copy;
+    }
+
+    /** Sets the time before the first {@linkplain #maxRetries retry}, by default one minute. It doubles with each further one. */
+    public KeyedJobOptions delay(Duration first) {
+        KeyedJobOptions copy = copy();
+        copy.delay = first;
+        return copy;
+    }
+
+    /** Limits the {@link #delay} of later retries. */
+    public KeyedJobOptions maxDelay(Duration longest) {
+        KeyedJobOptions copy = copy();
+        copy.maxDelay = longest;
         return copy;
     }
 
@@ -150,6 +178,7 @@ public final class KeyedJobOptions {
                 timeout,
                 catchUp,
                 rerunInterrupted,
+                Retries.of(maxRetries, delay, maxDelay),
                 waitForUnfinished,
                 fenced,
                 unfenced,
@@ -164,6 +193,9 @@ public final class KeyedJobOptions {
         copy.timeout = timeout;
         copy.catchUp = catchUp;
         copy.rerunInterrupted = rerunInterrupted;
+        copy.maxRetries = maxRetries;
+        copy.delay = delay;
+        copy.maxDelay = maxDelay;
         copy.waitForUnfinished = waitForUnfinished;
         copy.fenced = fenced;
         copy.unfenced = unfenced;

@@ -175,7 +175,11 @@ class JobHistoryTests {
     }
 
     private SimulatedNode listen(SimulatedNode node) {
-        node.environment.events().sendTo(events::add);
+        node.environment.events().sendTo(event -> {
+            if (event instanceof JobEvent problem) {
+                events.add(problem);
+            }
+        });
         return node;
     }
 

@@ -179,7 +179,7 @@ class UnfinishedTimesTests {
         assertThat(times.count()).isEqualTo(100);
         assertThat(times.dropped()).isEqualTo(cluster.started.size() - successes - 100);
         leader.jobs.dismissUnfinished(JOB).join();
-        assertThat(leader.jobs.unfinished(JOB)).isEqualTo(new UnfinishedTimes(List.of(), 0, 0));
+        assertThat(leader.jobs.unfinished(JOB)).isEqualTo(new UnfinishedTimes(List.of(), 0, 0, 0));
         assertThat(cluster.records.openTimes(JOB).lastSuccess()).isEqualTo(lastSuccess.toEpochMilli());
     }
 

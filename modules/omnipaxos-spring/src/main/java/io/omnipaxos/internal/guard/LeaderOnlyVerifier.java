@@ -6,6 +6,7 @@ import io.omnipaxos.internal.checks.Guard;
 import io.omnipaxos.internal.checks.GuardedMethods;
 import io.omnipaxos.internal.checks.TaskChecks;
 import io.omnipaxos.internal.names.LeadershipNames;
+import io.omnipaxos.internal.timers.DeclaredRetries;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -71,6 +72,7 @@ public final class LeaderOnlyVerifier implements SmartInitializingSingleton {
         boolean prototype = beanFactory.containsBeanDefinition(beanName)
                 && beanFactory.getMergedBeanDefinition(beanName).isPrototype();
         faults.addAll(new DeclaredTimeouts(beanFactory).check(type, guarded.leaderOnly(), prototype));
+        faults.addAll(new DeclaredRetries(beanFactory).check(type, guarded.leaderOnly(), prototype));
         if (!guarded.runOnce().isEmpty() && guarded.faults().isEmpty()) {
             faults.addAll(beanFactory.getBean(LeaderOnlyPostProcessor.class).declareRunOnce(beanName, type));
         }

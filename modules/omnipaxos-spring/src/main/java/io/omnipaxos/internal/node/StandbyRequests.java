@@ -4,6 +4,7 @@ import io.omnipaxos.internal.concurrent.Daemons;
 import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.node.StandbyRecords.Entry;
 import io.omnipaxos.internal.node.StandbyRecords.State;
+import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.NodeStatus;
 import io.omnipaxos.node.OmniPaxosNode;
 import io.omnipaxos.spring.node.Standby;
@@ -11,11 +12,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out each request for a standby on a thread of its own, so that its writes have no fencing token. Thread-safe. */
@@ -71,7 +74,14 @@ public final class StandbyRequests implements Standby {
         String lastCandidate = "is the last candidate. Resume or start another node first";
         if (directory.incarnation(pid) == 0) {
             throw refusal(pid, "has not responded since this node started");
-        } else if (!hasOtherCandidate(pid)) {
+        }
+        // A node that was just resumed has yet to announce that it is a candidate.
+        await(
+                () -> hasOtherCandidate(pid)
+                        || othersWithoutStandby(pid).findAny().isEmpty(),
+                System.nanoTime(),
+                RESPONSE_TIMEOUT);
+        if (!hasOtherCandidate(pid)) {
             throw refusal(pid, lastCandidate);
         }
         if (records.pids().size() >= MAX_RECORDS) {
@@ -86,6 +96,10 @@ public final class StandbyRequests implements Standby {
     }
 
     private boolean hasOtherCandidate(long pid) {
+        return othersWithoutStandby(pid).anyMatch(other -> !directory.isLastChoice(other));
+    }
+
+    private Stream<Long> othersWithoutStandby(long pid) {
         OmniPaxosNode present = node.get();
         List<Long> running = new ArrayList<>();
         if (present != null) {
@@ -94,8 +108,7 @@ public final class StandbyRequests implements Standby {
                     .filter(NodeStatus.PeerStatus::reachable)
                     .forEach(peer -> running.add(peer.pid()));
         }
-        return running.stream()
-                .anyMatch(other -> other != pid && state(other) == null && !directory.isLastChoice(other));
+        return running.stream().filter(other -> other != pid && state(other) == null);
     }
 
     @Override
@@ -105,7 +118,7 @@ public final class StandbyRequests implements Standby {
                     readLog(pid);
                     if (state(pid) != null) {
                         records.stored().remove(Long.toString(pid));
-                        // A script may put the other nodes on standby next.
+                        // A script may transfer the leadership to it next.
                         await(() -> !directory.isLastChoice(pid), System.nanoTime(), RESPONSE_TIMEOUT);
                     }
                 },
@@ -125,7 +138,15 @@ public final class StandbyRequests implements Standby {
     }
 
     private void readLog(long pid) {
-        records.stored().get(Long.toString(pid));
+        try {
+            records.stored().get(Long.toString(pid));
+        } catch (AppendException failure) {
+            // Its message names the map.
+            String cause =
+                    Objects.requireNonNullElse(failure.getCause(), failure).getMessage();
+            throw new AppendException(
+                    failure.outcome(), "the standby cannot be changed while the log is unavailable: " + cause);
+        }
         if (!members().contains(pid)) {
             throw new IllegalArgumentException("node " + pid + " is not a member. The members are " + members());
         }

@@ -7,6 +7,7 @@ import io.omnipaxos.internal.outcome.RunProgress;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
+import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.spring.LockLostException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -110,8 +111,8 @@ public final class Attempt implements JobRun {
     }
 
     @Override
-    public boolean isRepeatedIfInterrupted() {
-        return true;
+    public boolean isRepeatedAfter(Outcome outcome) {
+        return outcome == Outcome.INTERRUPTED;
     }
 
     @Override

@@ -22,7 +22,7 @@ public interface Standby {
     long ownPid();
 
     /**
-     * Puts a node on standby. Its running work gets the drain timeout of a handover, so such work must not wait for the result. The call
+     * Puts a node on standby. It waits for the runs of jobs, and other work gets the drain timeout, so neither must wait for the result. The call
      * can be repeated.
      *
      * @return completes with true once the work has left the node, or with false if some is still there after eight seconds; fails with

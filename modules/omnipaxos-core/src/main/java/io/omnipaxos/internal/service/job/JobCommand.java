@@ -109,18 +109,31 @@ public sealed interface JobCommand {
     /** An operator asks for one run. */
     record RequestRun(long now) implements JobCommand {}
 
-    /** An operator asks to run a failed or passed time. */
+    /** An operator, or the leader for a retry, asks to run a failed or passed time. */
     record RequestRerun(long time) implements JobCommand {}
 
-    /** An operator asks to stop these runs. Accepted if one of them is still in progress. */
+    /** An operator asks to stop these runs. Accepted if one of them is still in progress. Without any, it ends the job's retries. */
     record Cancel(List<Turn> runs) implements JobCommand {}
 
     /**
      * An operator removes a time from the {@link OpenTimes}. It changes no record.
      *
      * @param time null for all times, also those of the job's keys
+     * @param asOf without a time, spares those that were listed after this index of the log
      */
-    record Dismiss(@Nullable Long time) implements JobCommand {}
+    record Dismiss(@Nullable Long time, long asOf) implements JobCommand {
+
+        public Dismiss(@Nullable Long time) {
+            this(time, Long.MAX_VALUE);
+        }
+    }
+
+    /**
+     * An operator adds a past cron time to the {@link OpenTimes}, with an attempt that is due. It changes no record.
+     *
+     * @param again whether the time is to run even if it may have succeeded
+     */
+    record Choose(long time, boolean again) implements JobCommand {}
 
     /**
      * Asks the job's leader to put an unfinished time back into the history, because {@link RequestRerun} is refused for any other. It

@@ -146,6 +146,7 @@ class OpenTimesTest {
 
     private final class Node implements ServiceLog {
 
+        Retries retries = Retries.NONE;
         final JobService service = new JobService();
         final StateMachine machine = service.start();
 
@@ -155,7 +156,7 @@ class OpenTimesTest {
         }
 
         void write(JobCommand command) {
-            service.appendOwn(this, JOB, command).join();
+            service.appendOwn(this, JOB, command, retries).join();
         }
 
         List<Long> seconds() {

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.jobs.context;
 
 import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.guard.LeaderOnlyRules;
+import io.omnipaxos.internal.jobs.NodeJobs;
 import io.omnipaxos.internal.jobs.launch.CallFollower;
 import io.omnipaxos.internal.jobs.launch.ContextJobs;
 import io.omnipaxos.internal.jobs.launch.JobRegistrar;
@@ -12,6 +13,7 @@ import io.omnipaxos.internal.lifecycle.Preparations;
 import io.omnipaxos.internal.names.LeadershipNames;
 import io.omnipaxos.internal.reflection.KotlinNames;
 import io.omnipaxos.internal.reflection.Proxies;
+import io.omnipaxos.internal.timers.DeclaredRetries;
 import io.omnipaxos.internal.timers.DeclaredTimeouts;
 import io.omnipaxos.internal.timers.ScheduledMethod;
 import io.omnipaxos.spring.LeaderOnly;
@@ -219,10 +221,16 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     public void onApplicationEvent(ApplicationContextEvent event) {
         super.onApplicationEvent(event);
         reportSwitches();
-        if (adoption != null
-                && event instanceof ContextRefreshedEvent
+        if (event instanceof ContextRefreshedEvent
+                && beanFactory != null
                 && event.getApplicationContext().getAutowireCapableBeanFactory() == beanFactory) {
-            adoption.logSummary();
+            NodeJobs jobs = owners.isEmpty() ? null : ContextJobs.in(beanFactory);
+            if (jobs != null) {
+                jobs.requireSameZones();
+            }
+            if (adoption != null) {
+                adoption.logSummary();
+            }
         }
     }
 
@@ -263,7 +271,8 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
                             .of(type, method),
                     annotation.waitForUnfinished(),
                     AdoptionSettings.hasSchedulerLock(method),
-                    null);
+                    null,
+                    new DeclaredRetries((ConfigurableBeanFactory) beanFactory).of(declared));
         }
         if (!hasStatedName) {
             throw fault(

@@ -18,6 +18,12 @@ public final class DormantJob {
     long scheduledUntil = Schedule.LONG_AGO;
     long lastCatchUp = Schedule.LONG_AGO;
     boolean punctual;
+    boolean queuedForRetry;
+
+    // JobPlanner
+    long delayWriteBegunAt = Schedule.NEVER;
+    long slowWriteEndedAt = Schedule.LONG_AGO;
+    long claimWindow;
 
     // JobLeadership
     View.Gap clockGap = View.Gap.NONE;
@@ -33,6 +39,7 @@ public final class DormantJob {
 
     // JobWriter and JobAdoption
     long sequence;
+    boolean failing;
     long ownToken;
     boolean timersChanged;
 

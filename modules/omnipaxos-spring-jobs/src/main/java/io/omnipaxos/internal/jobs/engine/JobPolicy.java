@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.engine;
 
+import io.omnipaxos.internal.service.job.Retries;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ public record JobPolicy(
         boolean named,
         boolean catchUp,
         boolean rerunInterrupted,
+        Retries retries,
         Duration timeout,
         boolean waitForUnfinished,
         boolean lockedElsewhere,

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.engine;
 
+import io.omnipaxos.internal.service.job.OpenTimes;
 import io.omnipaxos.leadership.Leader;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.RunRecord;
@@ -111,6 +112,12 @@ final class JobSleep {
         }
         expectedAt = due;
         long latest = rounded(now + (waiting ? WAIT_MILLIS : queued ? queuedMillis : SWEEP_MILLIS));
+        OpenTimes.Range retry =
+                tenure.isAdmitting() && !queued ? planner.retries().next(record) : null;
+        if (retry != null) {
+            long retryAt = planner.retries().dueTime(retry);
+            latest = Math.min(latest, retryAt > now ? retryAt : rounded(now + WAIT_MILLIS));
+        }
         return active ? NONE : until(due, latest, waiting || queued);
     }
 

@@ -20,12 +20,14 @@ final class JobWriter {
     JobWriter(Step step, DormantJob past) {
         this.step = step;
         this.sequence = past.sequence;
+        this.failing = past.failing;
     }
 
-    /** Returns false if a write is in progress or has failed. */
+    /** Returns false if a write is in progress. */
     boolean save(DormantJob past) {
         past.sequence = sequence;
-        return !isBusy() && !failing;
+        past.failing = failing;
+        return !isBusy();
     }
 
     boolean isBusy() {

@@ -49,6 +49,7 @@ public record KeyedDeclaration(
                 true,
                 options.catchUp(),
                 options.rerunInterrupted(),
+                options.retries(),
                 timeout,
                 options.waitForUnfinished(),
                 false,

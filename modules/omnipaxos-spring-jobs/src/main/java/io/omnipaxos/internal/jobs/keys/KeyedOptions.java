@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.keys;
 
+import io.omnipaxos.internal.service.job.Retries;
 import io.omnipaxos.spring.scheduling.KeyedJobOptions;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -12,6 +13,7 @@ public record KeyedOptions(
         @Nullable Duration timeout,
         boolean catchUp,
         boolean rerunInterrupted,
+        Retries retries,
         boolean waitForUnfinished,
         boolean fenced,
         boolean unfenced,

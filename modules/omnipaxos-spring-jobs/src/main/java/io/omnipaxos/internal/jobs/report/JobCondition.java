@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jobs.report;
 
 import io.omnipaxos.internal.keys.KeyNames;
+import io.omnipaxos.internal.service.job.OpenTimes;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
@@ -17,21 +18,30 @@ import org.jspecify.annotations.Nullable;
  * @param active false for a removed job, which has no problems
  */
 public record JobCondition(
-        JobStatus status, JobRecord record, @Nullable JobProblem problem, boolean active) {
+        JobStatus status,
+        JobRecord record,
+        OpenTimes open,
+        @Nullable JobProblem problem,
+        boolean active) {
 
     /**
      * Judges a status.
      *
      * @param runsElsewhere whether another node runs a job that this node lacks
      */
-    public static JobCondition of(JobStatus status, JobRecord record, Predicate<JobStatus> runsElsewhere, long now) {
+    public static JobCondition of(
+            JobStatus status, JobRecord record, OpenTimes open, Predicate<JobStatus> runsElsewhere, long now) {
         if (status.declared() || status.problem() != null) {
-            return new JobCondition(status, record, status.problem(), true);
+            return new JobCondition(status, record, open, status.problem(), true);
         }
         return runsElsewhere.test(status)
                 ? new JobCondition(
-                        status, record, JobReport.ofUndeclared(record, KeyNames.isKey(status.name()), now), true)
-                : new JobCondition(status, record, null, false);
+                        status,
+                        record,
+                        open,
+                        JobReport.ofUndeclared(record, open, KeyNames.isKey(status.name()), now),
+                        true)
+                : new JobCondition(status, record, open, null, false);
     }
 
     public JobRow row() {
@@ -41,6 +51,9 @@ public record JobCondition(
         }
         if (active && status.runningSince() != null) {
             conditions |= JobState.RUNNING.bit();
+        }
+        if (active && (!open.ranges().isEmpty() || open.dropped() > 0)) {
+            conditions |= JobState.UNFINISHED.bit();
         }
         List<RunRecord> runs = status.runs();
         List<PassedTimes> passed = record.passedTimes();

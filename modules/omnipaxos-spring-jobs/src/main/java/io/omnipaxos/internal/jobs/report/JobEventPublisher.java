@@ -22,15 +22,19 @@ public final class JobEventPublisher implements AutoCloseable {
 
     private final ApplicationEventPublisher listeners;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(MAX_QUEUED), Daemons.numbered("job-events"));
+            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(2 * MAX_QUEUED), Daemons.numbered("job-events"));
     private final AtomicBoolean dropping = new AtomicBoolean();
 
     public JobEventPublisher(ApplicationEventPublisher listeners) {
         this.listeners = listeners;
     }
 
-    public void publish(JobEvent event) {
+    public void publish(Object event) {
         try {
+            // Successes must leave room for problems.
+            if (!(event instanceof JobEvent) && thread.getQueue().size() >= MAX_QUEUED) {
+                throw new RejectedExecutionException();
+            }
             thread.execute(() -> deliver(event));
             dropping.set(false);
         } catch (RejectedExecutionException full) {
@@ -42,7 +46,7 @@ public final class JobEventPublisher implements AutoCloseable {
         }
     }
 
-    private void deliver(JobEvent event) {
+    private void deliver(Object event) {
         try {
             listeners.publishEvent(event);
         } catch (Throwable failure) {

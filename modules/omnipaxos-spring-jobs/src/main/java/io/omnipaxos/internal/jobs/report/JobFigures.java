@@ -26,12 +26,12 @@ public record JobFigures(
         Map<JobState, Integer> keysByState) {
 
     /** Describes a job without keys. */
-    public static JobFigures of(JobStatus job) {
+    public static JobFigures of(JobStatus job, OpenTimes open) {
         JobProblem problem = job.problem();
         return new JobFigures(
                 job.declared() ? job.overdue() : null,
                 job.running(),
-                job.consecutiveFailures(),
+                JobReport.failures(job, open),
                 job.paused(),
                 OpenTimes.lastSuccess(job.runs()),
                 problem == null ? Map.of() : Map.of(problem.reason(), problem.duration()),

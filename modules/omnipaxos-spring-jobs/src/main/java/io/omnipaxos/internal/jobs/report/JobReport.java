@@ -6,6 +6,7 @@ import io.omnipaxos.internal.jobs.engine.Schedule;
 import io.omnipaxos.internal.jobs.report.Problems.Kind;
 import io.omnipaxos.internal.jobs.runtime.Job;
 import io.omnipaxos.internal.jobs.runtime.RunError;
+import io.omnipaxos.internal.service.job.OpenTimes;
 import io.omnipaxos.internal.timers.DaylightSaving;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
@@ -40,11 +41,15 @@ public final class JobReport {
                 isDelayed
                         ? Problems.at(Objects.requireNonNull(confirmed), assessment.now())
                         : lastTime(
-                                assessment.runs(), assessment.record().passedTimes(), Kind.of(job), assessment.now()));
+                                assessment.runs(),
+                                assessment.record().passedTimes(),
+                                job.openTimes(),
+                                Kind.of(job),
+                                assessment.now()));
     }
 
     /** Returns the problem of a job or key that only other nodes declare, as far as its record shows it. */
-    static @Nullable JobProblem ofUndeclared(JobRecord record, boolean keyed, long now) {
+    static @Nullable JobProblem ofUndeclared(JobRecord record, OpenTimes open, boolean keyed, long now) {
         Kind kind = keyed ? Kind.KEYED : Kind.OTHER;
         long unusual = Assessment.unusuallyLongFrom(record.runs());
         return now - JobWatch.tolerance(Assessment.Cause.STILL_RUNNING).toMillis() >= unusual
@@ -55,7 +60,7 @@ public final class JobReport {
                         unusual,
                         now,
                         "")
-                : lastTime(record.runs(), record.passedTimes(), kind, now);
+                : lastTime(record.runs(), record.passedTimes(), open, kind, now);
     }
 
     /**
@@ -115,10 +120,11 @@ public final class JobReport {
     }
 
     /**
-     * What went wrong with the latest time that is over. It counts until a later run has ended. Times in the future come from a clock
+     * What went wrong with the latest time that is over. It counts until a later run has ended, or it is dismissed. Times in the future come from a clock
      * that was ahead, so they are not missed, and hide no missed time.
      */
-    static @Nullable JobProblem lastTime(List<RunRecord> runs, List<PassedTimes> passedTimes, Kind kind, long now) {
+    static @Nullable JobProblem lastTime(
+            List<RunRecord> runs, List<PassedTimes> passedTimes, OpenTimes open, Kind kind, long now) {
         long future = now + Schedule.CLOCK_TOLERANCE;
         RunRecord last = null;
         long lastStart = Schedule.LONG_AGO;
@@ -131,11 +137,13 @@ public final class JobReport {
             }
         }
         for (PassedTimes passed : passedTimes) {
-            if (passed.reason().isMissed() && passed.last() > lastStart && passed.last() <= future) {
+            boolean isDismissed =
+                    !passed.schedule().startsWith("fixed") && open.isSettled(passed.first(), passed.last());
+            if (passed.reason().isMissed() && passed.last() > lastStart && passed.last() <= future && !isDismissed) {
                 return Problems.of(Reason.MISSED, kind, "", passed.first(), now, "");
             }
         }
-        if (last == null) {
+        if (last == null || isSettled(last, open)) {
             return null;
         }
         Reason reason = switch (last.outcome()) {
@@ -148,9 +156,35 @@ public final class JobReport {
         String detail = last.error() == null
                 ? ""
                 : "Error: " + RunError.parse(last.error()).description();
-        return reason == null
-                ? null
-                : Problems.of(reason, kind, Problems.node(last), last.claim().scheduledAt(), now, detail);
+        if (reason == null) {
+            return null;
+        }
+        JobProblem problem =
+                Problems.of(reason, kind, Problems.node(last), last.claim().scheduledAt(), now, detail);
+        OpenTimes.Range time = open.at(last.claim().scheduledAt());
+        return time != null && time.isRetried() ? Problems.retried(problem, time, detail) : problem;
+    }
+
+    /** Whether a run has left a time unfinished, and that has been dismissed or made up since. A run without a record leaves none. */
+    private static boolean isSettled(RunRecord run, OpenTimes open) {
+        long time = run.claim().scheduledAt();
+        return OpenTimes.leavesOpen(run.outcome())
+                && OpenTimes.isCronTime(run.claim())
+                && run.id().sequence() != 0
+                && open.isSettled(time, time);
+    }
+
+    /** Returns the consecutive failures, or 0 if none of them needs an operator. A full list drops times before their last retry. */
+    static int failures(JobStatus job, OpenTimes open) {
+        int failures = job.consecutiveFailures();
+        boolean areHandled = failures > 0
+                && open.dropped() == 0
+                && job.runs().reversed().stream()
+                        .filter(run -> OpenTimes.leavesOpen(run.outcome()))
+                        .limit(failures)
+                        .allMatch(run -> isSettled(run, open)
+                                || open.isRetried(run.claim().scheduledAt()));
+        return areHandled ? 0 : failures;
     }
 
     /** Two replicas can share the tenants of an adopted method's time. Their runs then begin with different calls. */

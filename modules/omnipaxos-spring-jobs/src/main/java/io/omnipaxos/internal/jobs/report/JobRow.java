@@ -33,6 +33,18 @@ public record JobRow(String name, int states, long nextRun, long lastStart, long
                 lastPassed);
     }
 
+    /** A keyed job also has the unfinished times of keys that were removed. */
+    public JobRow withUnfinished() {
+        return isIn(JobState.UNDECLARED)
+                ? this
+                : new JobRow(
+                        name,
+                        (states & ~JobState.OK.bit()) | JobState.UNFINISHED.bit(),
+                        nextRun,
+                        lastStart,
+                        lastPassed);
+    }
+
     /** The worst one. */
     public JobState state() {
         return STATES.get(Integer.numberOfTrailingZeros(states));

@@ -11,6 +11,7 @@ public enum JobState {
     MISSED,
     INVALID,
     PAUSED,
+    UNFINISHED,
     RUNNING,
     OK,
     UNDECLARED;

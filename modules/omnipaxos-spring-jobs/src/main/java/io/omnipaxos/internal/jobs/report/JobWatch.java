@@ -109,7 +109,7 @@ final class JobWatch {
     /** The leader knows its own state. Other causes are normal during a failover, a drain or a rolling update. */
     static Duration tolerance(Assessment.Cause cause) {
         return switch (cause) {
-            case SCHEDULER_BUSY, ASYNC_QUEUED, WRITE_FAILED, ABANDONED_RUNS -> Duration.ofSeconds(10);
+            case SCHEDULER_BUSY, ASYNC_QUEUED, WRITE_FAILED, ABANDONED_RUNS, WAITING_FOR_NODE -> Duration.ofSeconds(10);
             case NOT_DECLARED -> Duration.ofMinutes(2);
             default -> Duration.ofMinutes(1);
         };
@@ -210,7 +210,7 @@ final class JobWatch {
         JobProblem problem = Problems.of(reason, Problems.Kind.of(job), node, delay.since(), now, detail);
         reported.put(job, problem);
         if (reason == Reason.WAITING_FOR_NODE) {
-            // The application has asked for this wait, and the leader has logged it.
+            // The leader has logged this wait.
             return;
         }
         boolean isNews = episode.logged.add(reason);

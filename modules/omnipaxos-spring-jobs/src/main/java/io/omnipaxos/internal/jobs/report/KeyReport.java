@@ -99,7 +99,11 @@ public final class KeyReport {
                     : null;
             Assessment assessment = idle == null ? own.assess() : idle;
             return JobCondition.of(
-                    reporter.status(own, assessment), assessment.record(), runsElsewhere, assessment.now());
+                    reporter.status(own, assessment),
+                    assessment.record(),
+                    own.openTimes(),
+                    runsElsewhere,
+                    assessment.now());
         }
         String name = KeyNames.jobName(job, key);
         JobRecord stored = outline
@@ -116,7 +120,12 @@ public final class KeyReport {
         JobProblem problem = invalid == null
                 ? null
                 : Problems.of(Reason.INVALID_KEY, Kind.KEYED, "", invalid.since(), now, invalid.error());
-        return JobCondition.of(JobReport.ofRecord(name, record, schedules, problem, now), record, runsElsewhere, now);
+        return JobCondition.of(
+                JobReport.ofRecord(name, record, schedules, problem, now),
+                record,
+                environment.records().openTimes(name),
+                runsElsewhere,
+                now);
     }
 
     private @Nullable JobProblem unlisted(long now) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the unfinished times of a job with its keys. It reads only those that have any. Thread-safe. */
 public final class UnfinishedReport {
@@ -23,26 +24,29 @@ public final class UnfinishedReport {
     /**
      * The totals of a job.
      *
-     * @param infrequent those of {@code count} whose schedule has at most one time in an hour
+     * @param frequent those of {@code count} that no retry follows, and whose schedule has several times in an hour
+     * @param infrequent the others that no retry follows
      * @param lastSuccess the start of a successful run that the histories may no longer have, or 0
      */
-    public record Sum(long count, long infrequent, long dropped, long lastSuccess) {
+    public record Sum(long count, long frequent, long infrequent, long dropped, long lastSuccess) {
 
-        public static final Sum NONE = new Sum(0, 0, 0, 0);
-
-        public long frequent() {
-            return count - infrequent;
-        }
+        public static final Sum NONE = new Sum(0, 0, 0, 0, 0);
 
         private static Sum of(OpenTimes times) {
-            long infrequent = times.count(
-                    range -> AT_MOST_HOURLY.matcher(range.schedule()).lookingAt());
-            return new Sum(times.count(), infrequent, times.dropped(), times.lastSuccess());
+            long infrequent = times.count(range -> !range.isRetried()
+                    && AT_MOST_HOURLY.matcher(range.schedule()).lookingAt());
+            return new Sum(
+                    times.count(),
+                    times.count(range -> !range.isRetried()) - infrequent,
+                    infrequent,
+                    times.dropped(),
+                    times.lastSuccess());
         }
 
         private Sum plus(Sum other) {
             return new Sum(
                     count + other.count,
+                    frequent + other.frequent,
                     infrequent + other.infrequent,
                     dropped + other.dropped,
                     Math.max(lastSuccess, other.lastSuccess));
@@ -59,11 +63,18 @@ public final class UnfinishedReport {
                 .reduce(Sum.NONE, Sum::plus);
     }
 
-    public UnfinishedTimes list(String job, int offset, int limit) {
+    public OpenTimes of(String name) {
+        return records.openTimes(name);
+    }
+
+    /** @param job null for all jobs */
+    public UnfinishedTimes list(@Nullable String job, int offset, int limit) {
         List<UnfinishedTimes.Time> page = new ArrayList<>();
         long count = 0;
         long dropped = 0;
-        for (Map.Entry<String, OpenTimes> entry : records.openTimesWithKeys(job).toList()) {
+        long asOf = 0;
+        for (Map.Entry<String, OpenTimes> entry :
+                (job == null ? records.allOpenTimes() : records.openTimesWithKeys(job)).toList()) {
             for (OpenTimes.Range range : entry.getValue().ranges()) {
                 if (count + range.count() > offset && page.size() < limit) {
                     records.times(entry.getKey(), range)
@@ -72,10 +83,11 @@ public final class UnfinishedReport {
                             .forEach(time -> page.add(describe(entry.getKey(), range, time)));
                 }
                 count += range.count();
+                asOf = Math.max(asOf, range.index());
             }
             dropped += entry.getValue().dropped();
         }
-        return new UnfinishedTimes(List.copyOf(page), count, dropped);
+        return new UnfinishedTimes(List.copyOf(page), count, dropped, asOf);
     }
 
     private UnfinishedTimes.Time describe(String name, OpenTimes.Range range, long time) {
@@ -88,6 +100,8 @@ public final class UnfinishedReport {
                 name,
                 Instant.ofEpochMilli(time),
                 outcome == null ? Reason.MISSED : Reason.valueOf(outcome.name()),
-                rerunning);
+                rerunning || range.retryAt() == OpenTimes.Range.CHOSEN,
+                range.attempt(),
+                rerunning || range.retryAt() <= OpenTimes.Range.CHOSEN ? null : Instant.ofEpochMilli(range.retryAt()));
     }
 }

@@ -59,7 +59,12 @@ final class Backlog {
             watched.add(job);
             return true;
         }
-        return idle.contains(job) && window.isCongested();
+        // A key that steps now would wait for the log with its whole machine in memory.
+        boolean waits = job.isIdleKey() && window.isCongested();
+        if (waits) {
+            idle.add(job);
+        }
+        return waits;
     }
 
     private static boolean isWatched(Job job) {

@@ -8,5 +8,6 @@ public enum JobCounter {
     MISSED,
     SKIPPED,
     TIMED_OUT,
-    CANCELLED
+    CANCELLED,
+    RETRIED
 }

@@ -3,15 +3,16 @@ package io.omnipaxos.internal.jobs.runtime;
 import io.omnipaxos.internal.keys.KeyNames;
 import io.omnipaxos.internal.service.job.JobCommand;
 import io.omnipaxos.internal.service.job.JobService;
+import io.omnipaxos.internal.service.job.OpenTimes;
 import io.omnipaxos.service.job.JobRecord;
 import io.omnipaxos.service.job.PassedTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.Turn;
-import io.omnipaxos.spring.scheduling.JobEvent;
 import io.omnipaxos.spring.scheduling.JobFailedEvent;
 import io.omnipaxos.spring.scheduling.JobInterruptedEvent;
 import io.omnipaxos.spring.scheduling.JobMissedEvent;
+import io.omnipaxos.spring.scheduling.JobSucceededEvent;
 import io.omnipaxos.spring.scheduling.JobTimedOutEvent;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,10 +31,10 @@ public final class JobEvents {
     private final JobService records;
     private final Map<String, Unconfirmed> unconfirmed = new ConcurrentHashMap<>();
     private final Map<String, Result> lastResults = new ConcurrentHashMap<>();
-    private volatile Consumer<JobEvent> target = event -> {};
+    private volatile Consumer<Object> target = event -> {};
 
     /** The events of a command whose outcome is unknown. Unlike the result of a run, it is not written again if it was applied. */
-    private record Unconfirmed(Turn turn, List<JobEvent> events) {}
+    private record Unconfirmed(Turn turn, List<Object> events) {}
 
     private record Result(Turn run, long startedAt, Outcome outcome) {}
 
@@ -46,7 +47,7 @@ public final class JobEvents {
      *
      * @param target must not block
      */
-    public void sendTo(Consumer<JobEvent> target) {
+    public void sendTo(Consumer<Object> target) {
         this.target = target;
     }
 
@@ -62,7 +63,7 @@ public final class JobEvents {
         Turn turn = command instanceof JobCommand.Adopt adopt
                 ? adopt.turn()
                 : command instanceof JobCommand.Advance advance ? advance.turn() : null;
-        List<JobEvent> events = eventsOf(job, command, before);
+        List<Object> events = eventsOf(job, command, before);
         if (turn != null && !events.isEmpty()) {
             unconfirmed.put(job, new Unconfirmed(turn, events));
         }
@@ -98,7 +99,7 @@ public final class JobEvents {
         return KeyNames.isKey(job) || !result.equals(lastResults.put(job, result));
     }
 
-    private List<JobEvent> eventsOf(String job, JobCommand command, JobRecord before) {
+    private List<Object> eventsOf(String job, JobCommand command, JobRecord before) {
         if (command instanceof JobCommand.Adopt adopt) {
             return before.runs().stream()
                     .filter(run ->
@@ -130,17 +131,28 @@ public final class JobEvents {
                 && records.record(job).turn().token() != finish.run().token();
     }
 
-    private static List<JobEvent> eventsOf(String job, RunRecord run) {
+    private List<Object> eventsOf(String job, RunRecord run) {
         Instant time = Instant.ofEpochMilli(run.claim().scheduledAt());
+        boolean isRetried = records.openTimes(job).isRetried(run.claim().scheduledAt());
+        if (isRetried && (run.outcome() == Outcome.FAILED || run.outcome() == Outcome.TIMED_OUT)) {
+            return List.of();
+        }
         return switch (run.outcome()) {
+            case SUCCEEDED ->
+                List.of(new JobSucceededEvent(
+                        job,
+                        OpenTimes.scheduledTime(run.claim()),
+                        Instant.ofEpochMilli(run.claim().startedAt()),
+                        Duration.ofMillis(run.durationMillis()),
+                        run.claim().attempt()));
             case FAILED -> {
                 RunError error = RunError.parse(Objects.requireNonNullElse(run.error(), ""));
                 yield List.of(new JobFailedEvent(job, time, error.description(), error.frames(), error.traceId()));
             }
             case TIMED_OUT -> List.of(new JobTimedOutEvent(job, time, Duration.ofMillis(run.durationMillis())));
             case INTERRUPTED ->
-                List.of(new JobInterruptedEvent(job, time, run.claim().node(), run.rerunPending()));
-            case RUNNING, SUCCEEDED, CANCELLED, SKIPPED -> List.of();
+                List.of(new JobInterruptedEvent(job, time, run.claim().node(), run.rerunPending() || isRetried));
+            case RUNNING, CANCELLED, SKIPPED -> List.of();
         };
     }
 }

@@ -52,7 +52,8 @@ public final class LockAttempt implements JobWork {
         this.expectsSeveralCalls = expectsSeveralCalls;
         this.ref = RunRef.observed(timer.id(), claim(time, job.clock().millis(), 1));
         this.run = new Run(
-                new RunIdentity(job.name(), ref.id(), ref.claim(), false, false, job::record, job::hasUnfinishedRun),
+                new RunIdentity(
+                        job.name(), ref.id(), ref.claim(), outcome -> false, false, job::record, job::hasUnfinishedRun),
                 this,
                 new UnboundAdmission(null),
                 job.ticker().environment().thread()::nanos,
