@@ -38,7 +38,7 @@ tests:
           - exp_labels: {job: app, name: bill, severity: warning, instance: app-1, outcome: missed}
             exp_annotations:
               summary: The job bill missed a scheduled time
-              description: No node led within the grace period. The log names the time; the endpoint action run-job starts the job now.
+              description: No node led within the grace period. The log names the time; the endpoint action rerun-job runs it now.
   - name: A new leader counts a missed time before its first scrape
     interval: 1m
     input_series:
@@ -52,7 +52,7 @@ tests:
           - exp_labels: {job: app, name: bill, severity: warning, instance: app-1, outcome: missed}
             exp_annotations:
               summary: The job bill missed a scheduled time
-              description: No node led within the grace period. The log names the time; the endpoint action run-job starts the job now.
+              description: No node led within the grace period. The log names the time; the endpoint action rerun-job runs it now.
   - name: One failure is followed by a success, a later one is not
     interval: 1m
     input_series:
@@ -136,3 +136,22 @@ tests:
             exp_annotations:
               summary: app-1 has been on standby for 7h 0m 0s
               description: It takes no work until the action resume-node or a restart.
+  - name: The wait for a silent node lasts longer than after a crash
+    interval: 1m
+    input_series:
+      - {series: 'omnipaxos_job_problem_seconds{job="app",instance="app-1",name="bill",reason="waiting_for_node"}', values: '0 30 0 30+60x5'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: OmniPaxosJobWaitsForNode, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OmniPaxosJobWaitsForNode
+        exp_alerts:
+          - exp_labels: {job: app, name: bill, severity: warning}
+            exp_annotations:
+              summary: The job bill waits for the run of a node that does not respond
+              description: If that node has ended for good, the endpoint action cancel-job ends the wait.
+  - name: A run that a retry follows raises no alert
+    interval: 1m
+    input_series:
+      - {series: 'omnipaxos_job_runs_total{job="app",instance="app-1",name="bill",outcome="retried"}', values: '0+1x10'}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: OmniPaxosJobRunFailed, exp_alerts: []}

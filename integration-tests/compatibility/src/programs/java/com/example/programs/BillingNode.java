@@ -1,5 +1,6 @@
 package com.example.programs;
 
+import io.omnipaxos.spring.scheduling.ScheduledRun;
 import com.example.support.Application;
 import com.example.support.Program;
 import io.omnipaxos.spring.LeaderOnly;
@@ -48,6 +49,18 @@ class BillingNode {
         @Scheduled(cron = Program.NEVER)
         public void payments() throws InterruptedException {
             bookAll("payments");
+        }
+
+        /** Books a fee for one scheduled time, unless that is broken. */
+        @LeaderOnly(job = "fees" /* upgrade:, maxRetries = 1000, delay = "2s", maxDelay = "2s"*/)
+        @Scheduled(cron = "${fees.cron:-}", zone = "UTC")
+        @Transactional
+        public void fees() {
+            long time = ScheduledRun.current().orElseThrow().scheduledTime().getEpochSecond();
+            if (sql.update("update fee set booked = booked + 1 where due = ?", time) > 0
+                    && sql.queryForObject("select broken from fee", Boolean.class)) {
+                throw new IllegalStateException("the tax service is down");
+            }
         }
 
         private void bookAll(String job) throws InterruptedException {

@@ -1,5 +1,7 @@
 package io.omnipaxos.compatibility;
 
+import tools.jackson.databind.node.MissingNode;
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -45,6 +47,7 @@ public final class BillingCluster implements AutoCloseable {
     private final SingleConnectionDataSource connection;
     private final JdbcTemplate sql;
     private int earlierRuns;
+    private String feesCron = "-";
 
     public BillingCluster(String serverUrl, Path directory) {
         this.url = serverUrl + "&currentSchema=billing";
@@ -60,6 +63,7 @@ public final class BillingCluster implements AutoCloseable {
                 create table item (id serial primary key);
                 create table booking (job text, item int);
                 create table run_start (job text);
+                create table fee (due bigint, broken boolean, booked int);
                 create table batch as select false as closed""");
         PIDS.forEach(pid -> launch(pid, classPath));
         PIDS.forEach(this::awaitInSync);
@@ -89,14 +93,7 @@ public final class BillingCluster implements AutoCloseable {
     /** Starts a run of each job, and returns the pid of their node. */
     public int beginRuns() {
         sql.execute("delete from run_start; update batch set closed = false");
-        for (String job : JOBS) {
-            http.post()
-                    .uri(urlOf(leader()) + "/actuator/omnipaxos")
-                    .contentType(MediaType.APPLICATION_JSON)
-                    .body(Map.of("action", "run-job", "job", job))
-                    .retrieve()
-                    .toBodilessEntity();
-        }
+        JOBS.forEach(job -> act(Map.of("action", "run-job", "job", job)));
         JOBS.forEach(job -> patiently(job + " has started").until(() -> starts(job) > 0));
         awaitProgress();
         return leader();
@@ -116,6 +113,47 @@ public final class BillingCluster implements AutoCloseable {
                     .isEqualTo(items);
         }
         earlierRuns += outcomes.length;
+    }
+
+    /** Applies from the next start of each node. */
+    void scheduleFees() {
+        feesCron = "*/5 * * * * *";
+    }
+
+    /** Lets one time of the fees fail, and returns it once it has been retried. */
+    Instant breakFee() {
+        long due = Instant.now().getEpochSecond() / 5 * 5 + 10;
+        sql.update("insert into fee values (?, true, 0)", due);
+        Instant time = Instant.ofEpochSecond(due);
+        patiently("a retry").until(() -> unfinishedFee(time).path("attempt").asInt(0) > 1);
+        return time;
+    }
+
+    /** Repairs the fee, and asserts that a rerun of its unfinished time books it once. */
+    void rerunFee(Instant time) {
+        assertThat(unfinishedFee(time).isMissingNode()).as("whether the time is no longer listed").isFalse();
+        sql.execute("update fee set broken = false");
+        act(Map.of("action", "rerun-job", "job", "fees", "time", time.toString()));
+        patiently("the rerun").until(() -> unfinishedFee(time).isMissingNode());
+        assertThat(sql.queryForObject("select booked from fee", Integer.class)).isOne();
+    }
+
+    private JsonNode unfinishedFee(Instant time) {
+        return get(leader(), "omnipaxos/unfinished?job=fees&limit=100")
+                .path("items")
+                .valueStream()
+                .filter(item -> item.path("scheduledTime").asString("").equals(time.toString()))
+                .findFirst()
+                .orElse(MissingNode.getInstance());
+    }
+
+    private void act(Map<String, String> action) {
+        http.post()
+                .uri(urlOf(leader()) + "/actuator/omnipaxos")
+                .contentType(MediaType.APPLICATION_JSON)
+                .body(action)
+                .retrieve()
+                .toBodilessEntity();
     }
 
     int leader() {
@@ -169,7 +207,8 @@ public final class BillingCluster implements AutoCloseable {
                 "--server.address=127.0.0.1",
                 "--server.port=" + ports.get(pid - 1),
                 "--spring.datasource.url=" + url,
-                "--spring.task.scheduling.pool.size=" + JOBS.size(),
+                "--spring.task.scheduling.pool.size=" + (JOBS.size() + 1),
+                "--fees.cron=" + feesCron,
                 "--management.endpoints.web.exposure.include=health,omnipaxos",
                 "--management.endpoint.omnipaxos.access=unrestricted",
                 "--management.health.omnipaxos-sync.enabled=true",

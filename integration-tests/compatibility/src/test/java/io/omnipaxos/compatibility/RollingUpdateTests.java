@@ -1,5 +1,6 @@
 package io.omnipaxos.compatibility;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.fixtures.PostgresServer;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.util.FileSystemUtils;
 
-/** Real processes with the default timings are updated from the previous release and rolled back during long fenced runs. */
+/** Real processes with the default timings are updated from the previous release and rolled back during long fenced runs, with a retry pending. */
 @Tag("long")
 @Tag("releases")
 class RollingUpdateTests {
@@ -24,14 +25,17 @@ class RollingUpdateTests {
         Library release = Library.lastRelease();
         List<Path> application = List.of(CompiledPrograms.get().classes());
         String previous = release.classPath(application);
-        String current = Library.current().classPath(application);
+        String current = Library.current().classPath(CompiledPrograms.get().classesFor(Library.current()));
         Path directory = Path.of("target", "runs", "rolling-update");
         FileSystemUtils.deleteRecursively(directory);
 
         try (BillingCluster cluster = new BillingCluster(POSTGRES.url(POSTGRES.administrator()), directory)) {
+            cluster.scheduleFees();
             cluster.start(previous);
             roll(cluster, previous, current);
+            Instant retried = cluster.breakFee();
             roll(cluster, current, previous);
+            cluster.rerunFee(retried);
         }
     }
 

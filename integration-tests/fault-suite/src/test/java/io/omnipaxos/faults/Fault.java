@@ -430,7 +430,7 @@ enum Fault {
             case GUIDES -> strikesWork() && this != SLOW_STATEMENT && this != SHORT_DEPLOYMENT;
             case ALL -> strikesWork() && this != SHORT_DEPLOYMENT;
             case COMPARISON -> strikesWork() && this != SLOW_STATEMENT;
-            case ADOPTION, RELAY, DEFAULTS -> false;
+            case ADOPTION, RELAY, RETRIES, DEFAULTS -> false;
         };
     }
 

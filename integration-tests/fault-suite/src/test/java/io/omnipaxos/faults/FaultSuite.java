@@ -44,6 +44,10 @@ public final class FaultSuite {
             RelayScenario.run(settings);
             return;
         }
+        if (settings.work() == Job.Selection.RETRIES) {
+            RetryScenario.run(settings);
+            return;
+        }
         if (settings.work() == Job.Selection.DEFAULTS) {
             DefaultsScenario.run(settings);
             return;

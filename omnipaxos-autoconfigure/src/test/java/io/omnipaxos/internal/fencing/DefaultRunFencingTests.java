@@ -42,6 +42,7 @@ import org.springframework.transaction.annotation.Transactional;
 class DefaultRunFencingTests {
 
     private static final String RARELY = "0 0 0 29 2 *";
+    private static final Instant LEAP_DAY = Instant.parse("2024-02-29T00:00:00Z");
 
     private final DataSource database =
             new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=60");
@@ -88,6 +89,28 @@ class DefaultRunFencingTests {
                 .containsExactly(RunRecord.Outcome.INTERRUPTED, RunRecord.Outcome.SUCCEEDED));
 
         assertThat(notes()).isOne();
+    }
+
+    @Test
+    void retriedTimeCommitsNothingOfItsFailedAttempts() {
+        steps.add(() -> {
+            throw new IOException("no file");
+        });
+
+        application.run(context -> {
+            ScheduledJobs jobs = context.getBean(ScheduledJobs.class);
+            await().until(() -> !jobs.record("retried").schedules().isEmpty());
+            jobs.requestRun("retried", LEAP_DAY).join();
+            await().until(() -> jobs.unfinished("retried").count() == 0);
+            assertThat(jobs.record("retried").runs())
+                    .extracting(RunRecord::outcome)
+                    .containsExactly(RunRecord.Outcome.FAILED, RunRecord.Outcome.SUCCEEDED);
+            assertThat(notes()).isOne();
+
+            jobs.runAgain("retried", LEAP_DAY).join();
+            await().until(() -> jobs.unfinished("retried").count() == 0);
+            assertThat(notes()).isEqualTo(2);
+        });
     }
 
     @Test
@@ -250,6 +273,13 @@ class DefaultRunFencingTests {
         @Scheduled(cron = RARELY)
         @Transactional
         public void repeated() throws Exception {
+            write();
+        }
+
+        @LeaderOnly(job = "retried", maxRetries = 1, delay = "10ms")
+        @Scheduled(cron = RARELY, zone = "UTC")
+        @Transactional
+        public void retried() throws Exception {
             write();
         }
 

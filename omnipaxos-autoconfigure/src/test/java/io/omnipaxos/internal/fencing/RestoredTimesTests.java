@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import java.util.function.Function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -81,6 +82,31 @@ class RestoredTimesTests {
         assertThat(invoicesOf(time)).isOne();
     }
 
+    /** The tokens jump at each start of all replicas in database mode, as they do at a restore. */
+    @Test
+    void restartIsNoRestore() {
+        JDBC.execute("create table invoice (due bigint)");
+        startReplica();
+        INTERRUPTS.set(true);
+        Instant time = Instant.ofEpochMilli(requestRun().claim().scheduledAt());
+        for (int life = 0; life < 3; life++) {
+            for (int run = 0; run < 12; run++) {
+                requestRun();
+            }
+            context.close();
+            startReplica();
+        }
+
+        assertThat(rerun(time).outcome()).isEqualTo(Outcome.SUCCEEDED);
+        assertThat(invoicesOf(time)).isOne();
+        assertThat(JDBC.queryForList("select token from omnipaxos_fence where scheduled_time > 0")).hasSizeLessThan(13);
+    }
+
+    private void startReplica() {
+        start(builder -> builder.initializers(starting -> starting.getBeanFactory().registerSingleton("dataSource", DATABASE))
+                .run("--spring.main.banner-mode=off", "--omnipaxos.mode=database"));
+    }
+
     private Instant restoreAfterFurtherRuns(int failures, int successes) throws IOException {
         JDBC.execute("create table invoice (due bigint)");
         start("old");
@@ -102,10 +128,12 @@ class RestoredTimesTests {
     }
 
     private void start(String storage, String... properties) {
-        context = new SpringApplicationBuilder(Application.class)
-                .web(WebApplicationType.NONE)
-                .properties(properties)
-                .run("--spring.main.banner-mode=off", "--omnipaxos.storage.directory=" + directory.resolve(storage));
+        start(builder -> builder.properties(properties)
+                .run("--spring.main.banner-mode=off", "--omnipaxos.storage.directory=" + directory.resolve(storage)));
+    }
+
+    private void start(Function<SpringApplicationBuilder, ConfigurableApplicationContext> run) {
+        context = run.apply(new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE));
         ScheduledJobs jobs = context.getBean(ScheduledJobs.class);
         await().pollInterval(Duration.ofMillis(10))
                 .ignoreExceptions()

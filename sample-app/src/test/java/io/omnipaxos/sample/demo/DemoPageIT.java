@@ -99,6 +99,7 @@ class DemoPageIT {
                     .isEqualTo(colours));
 
             failAndRerunExports(browser, demo.http().url() + "/");
+            showAnInvalidTenantAndAStandby(browser, demo.http().url() + "/", successor);
             pauseAJobInTheLiveView(browser);
             LiveView.open(browser, demo.http().url() + "/").awaitText(".lane .gap", "paused");
             loseAllNodesAndStartOne(browser, demo.http().url() + "/");
@@ -123,6 +124,26 @@ class DemoPageIT {
         page = LiveView.open(browser, demoPage);
         page.awaitText("#tenants", "All exports are OK");
         page.awaitText("#live-view[href]", "Open");
+    }
+
+    private static void showAnInvalidTenantAndAStandby(Browser browser, String demoPage, String node) throws Exception {
+        LiveView page = LiveView.open(browser, demoPage);
+        page.awaitText("#tenants", "All exports are OK");
+        browser.evaluate("""
+                fetch('tenants/typo', { method: 'PUT', headers: { 'Content-Type': 'application/json' }, body: '{"cron":"daily","zone":"UTC"}' })""");
+        page.awaitText("#exports", "1 export invalid");
+        browser.evaluate("fetch('tenants/typo', { method: 'DELETE' })");
+        page.awaitText("#exports", "All exports are OK");
+
+        LiveView view = LiveView.open(browser, demoPage + "omnipaxos-dashboard/#nodes");
+        view.click(LiveView.row(node), "Standby");
+        view.click("dialog", "Standby");
+        view.awaitText(LiveView.row(node), "Resume");
+        LiveView.open(browser, demoPage).awaitText(".node [data-badge]", "on standby");
+        view = LiveView.open(browser, demoPage + "omnipaxos-dashboard/#nodes");
+        view.click(LiveView.row(node), "Resume");
+        view.awaitText("#outcome .good", "not on standby");
+        LiveView.open(browser, demoPage).awaitText("#live-view[href]", "Open");
     }
 
     private static void pauseAJobInTheLiveView(Browser browser) throws Exception {

@@ -46,7 +46,7 @@ final class LiveView {
                   target?.scrollIntoView({ block: 'nearest' });
                   const box = target?.getClientRects()[0];
                   const isReachable = Boolean(box) && target.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
-                  return isReachable && !target.disabled && (target.click(), true);
+                  return isReachable && !target.disabled && target.ariaDisabled !== 'true' && (target.click(), true);
                 })([...document.querySelectorAll(%s)].find(each => each.textContent.startsWith(%s)))
                 """.formatted(quoted(parent + " :is(a, button)"), quoted(label));
         eventually(() -> assertThat(browser.evaluate(script))

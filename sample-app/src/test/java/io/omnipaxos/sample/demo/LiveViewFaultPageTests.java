@@ -1,5 +1,6 @@
 package io.omnipaxos.sample.demo;
 
+import io.omnipaxos.leadership.Leaderships;
 import static io.omnipaxos.sample.demo.LiveView.row;
 import static io.omnipaxos.sample.demo.LiveViewFixture.cluster;
 import static io.omnipaxos.sample.demo.LiveViewFixture.portOf;
@@ -103,10 +104,9 @@ class LiveViewFaultPageTests {
         view.awaitText("#causes", "2 keys");
         jobs.pause("uploads").get();
 
-        view.click("#job", "Rerun all");
-        view.click("dialog", "Rerun all");
-
-        view.awaitText("#outcome", "0 of 2 failed or missed keys", "paused");
+        view.awaitText("#job .tools", "Resume");
+        assertThat(view.text("#view button")).doesNotContain("Rerun all");
+        assertThat(jobs.rerunKeys("uploads").get().requested()).isZero();
         assertThat(jobs.record("uploads/a").requestedReruns()).isEmpty();
         assertThat(jobs.record("uploads/a").totals().started()).isOne();
     }
@@ -122,6 +122,27 @@ class LiveViewFaultPageTests {
         view.awaitText("#diagnosis", "no bucket for a");
         assertThat(view.text("#diagnosis")).endsWith("no bucket for a").doesNotContain("step-aside");
         assertThat(view.text("#banner")).doesNotContain("step-aside");
+    }
+
+    @Test
+    void withoutAQuorumNoNameHasAHolderAndNothingSuggestsALossOfData() throws Exception {
+        TestCluster cluster = fixture.start(cluster(2));
+        cluster.bean(2, Leaderships.class).get("invoices");
+        fixture.expectFailedRequests();
+        LiveView view = fixture.open(cluster.context(1), "#names");
+        view.awaitText(row("invoices"), "app-2");
+
+        cluster.kill(2);
+
+        view.awaitText(row("invoices"), "Unreachable", "Last held by app-2");
+        view.click("#masthead", "Jobs");
+        view.awaitText("#banner", "Only if nodes are lost for good");
+        assertThat(view.text("#banner")).doesNotContain("survivor");
+        view.click("#masthead", "Nodes");
+        view.click(row("app-1"), "Standby");
+        view.click("dialog", "Standby");
+        view.awaitText("#outcome .bad", "the log is unavailable");
+        assertThat(view.text("#outcome")).doesNotContain("omnipaxos.standby");
     }
 
     @Test

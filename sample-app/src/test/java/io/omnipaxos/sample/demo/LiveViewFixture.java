@@ -1,5 +1,7 @@
 package io.omnipaxos.sample.demo;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import io.omnipaxos.fixtures.PostgresServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.spring.LeaderOnly;
@@ -107,8 +109,9 @@ final class LiveViewFixture implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Starts a writable node in database mode. */
-    ApplicationContext startReplica(String name, String jdbcUrl) {
+    ApplicationContext startReplica(String name, String jdbcUrl, Class<?>... sources) {
         SpringApplication application = new SpringApplication(Application.class);
+        application.addPrimarySources(List.of(sources));
         application.setDefaultProperties(PROPERTIES);
         return closeAfterTest(application.run(
                 "--server.port=0",
@@ -116,6 +119,14 @@ final class LiveViewFixture implements BeforeEachCallback, AfterEachCallback {
                 "--omnipaxos.mode=database",
                 "--omnipaxos.database.initialize-schema=always",
                 "--omnipaxos.node-name=" + name));
+    }
+
+    /** Starts PostgreSQL, and returns its URL. */
+    String startDatabase() {
+        PostgresServer server = new PostgresServer();
+        assumeTrue(server.isInstalled(), "PostgreSQL is not installed");
+        closeAfterTest(server).create();
+        return server.url(server.administrator());
     }
 
     /** Resources are closed in reverse order. */

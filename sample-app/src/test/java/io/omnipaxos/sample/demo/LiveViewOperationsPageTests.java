@@ -72,6 +72,10 @@ class LiveViewOperationsPageTests {
         view.awaitText("#outcome .bad", "is the last candidate");
         fixture.browser().screenshot(Path.of("target", "standby.png"));
 
+        view.click(row("app-" + other), "Resign");
+        view.click("dialog", "Resign");
+        view.awaitText("#outcome .bad", "no other node could take over from app-" + other, "app-" + leader + " is on standby");
+
         view.click(row("app-" + leader), "Resume");
         view.awaitText(row("app-" + leader), "Reachable");
         assertThat(cluster.bean(other, Standby.class).nodes()).isEmpty();

@@ -85,7 +85,7 @@ class LiveViewSetupPageTests {
 
     @Test
     void inDatabaseModeTheLeadershipMovesBetweenNamedReplicas() throws Exception {
-        String database = startDatabase();
+        String database = fixture.startDatabase();
         ApplicationContext first = fixture.startReplica("app-1", database);
         LiveView view = fixture.open(first, "#nodes");
         view.awaitText(row("app-1"), "Leader");
@@ -104,7 +104,7 @@ class LiveViewSetupPageTests {
 
     @Test
     void inDatabaseModeTheLockOfAnotherReplicaIsReleased() throws Exception {
-        String database = startDatabase();
+        String database = fixture.startDatabase();
         FencedLocks locks = fixture.startReplica("app-1", database).getBean(FencedLocks.class);
         LiveView view = fixture.open(fixture.startReplica("app-2", database), "#locks");
         view.awaitText("#summary", "All work is running");
@@ -194,13 +194,6 @@ class LiveViewSetupPageTests {
     }
 
     /** Returns the JDBC URL. */
-    private String startDatabase() {
-        PostgresServer server = new PostgresServer();
-        assumeTrue(server.isInstalled(), "PostgreSQL is not installed");
-        fixture.closeAfterTest(server).create();
-        return server.url(server.administrator());
-    }
-
     /** Sends the request from the page, with its cookies, and returns the status. */
     private String pauseWithoutToken(String path) throws Exception {
         return fixture.browser().evaluate("""

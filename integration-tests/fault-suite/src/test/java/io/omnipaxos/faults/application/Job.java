@@ -29,6 +29,9 @@ public record Job(String name, Variant variant, Work work) {
         ADOPTION,
         /** Another application, which has only outbox relays. */
         RELAY,
+
+        /** A night's billing with retries, beside ShedLock and db-scheduler. */
+        RETRIES,
         /** Another application, a web shop with the default settings of embedded mode. */
         DEFAULTS;
 
@@ -37,7 +40,7 @@ public record Job(String name, Variant variant, Work work) {
         public List<Job> jobs() {
             Stream<Job> guides = Stream.of(SHOP_BILL, SHOP_SHIP, BILLING_BILL);
             return switch (this) {
-                case NONE, ADOPTION, RELAY, DEFAULTS -> List.of();
+                case NONE, ADOPTION, RELAY, RETRIES, DEFAULTS -> List.of();
                 case GUIDES -> guides.toList();
                 case ALL ->
                     Stream.concat(

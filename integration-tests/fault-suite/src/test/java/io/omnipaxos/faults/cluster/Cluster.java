@@ -1,5 +1,6 @@
 package io.omnipaxos.faults.cluster;
 
+import io.omnipaxos.faults.billing.BillingApplication;
 import io.omnipaxos.faults.adoption.ShedLockApplication;
 import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.application.Ledger;
@@ -113,6 +114,8 @@ public final class Cluster implements AutoCloseable {
             set("omnipaxos.scheduling.adopt-shedlock", true);
         } else if (selection == Job.Selection.RELAY) {
             nodes.forEach(node -> node.useApplication(RelayApplication.class));
+        } else if (selection == Job.Selection.RETRIES) {
+            nodes.forEach(node -> node.useApplication(BillingApplication.class));
         } else if (selection == Job.Selection.DEFAULTS) {
             nodes.forEach(node -> node.useApplication(ShopApplication.class));
             set("omnipaxos.names.preferred", Bystanders.REGION);
@@ -217,7 +220,7 @@ public final class Cluster implements AutoCloseable {
             node.set(
                     "spring.datasource.hikari.maximum-pool-size",
                     switch (work) {
-                        case ADOPTION, RELAY -> 10;
+                        case ADOPTION, RELAY, RETRIES -> 10;
                         case DEFAULTS -> 25;
                         default -> 4 + work.jobs().size();
                     });
@@ -276,7 +279,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private boolean hasDefaultTimeouts() {
-        return work == Job.Selection.RELAY || work == Job.Selection.DEFAULTS;
+        return work == Job.Selection.RELAY || work == Job.Selection.RETRIES || work == Job.Selection.DEFAULTS;
     }
 
     private void setTimeout(Node node, String property, Object value) {

@@ -10,7 +10,6 @@ import io.omnipaxos.internal.jobs.report.JobState;
 import io.omnipaxos.internal.jobs.report.KeyReport;
 import io.omnipaxos.internal.jobs.report.KeyScan;
 import io.omnipaxos.internal.overview.JobScan;
-import io.omnipaxos.internal.service.job.OpenTimes;
 import io.omnipaxos.service.job.RunRecord;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Node;
 import io.omnipaxos.spring.scheduling.KeyedCluster.Started;
@@ -128,7 +127,7 @@ class KeyEdgeCaseTests {
                         .isEqualTo(JobCondition.of(
                                         node.jobs.find(row.name()).orElseThrow(),
                                         node.jobs.record(row.name()),
-                                        OpenTimes.NONE,
+                                        keys.cluster.records.openTimes(row.name()),
                                         other -> false,
                                         0)
                                 .row()));

@@ -356,6 +356,34 @@ class UnfinishedRunTests {
     }
 
     @Test
+    void anotherSuccessorDoesNotBeginTheWaitAnew() {
+        start(false, true);
+        duringFirstRun(this::crashFirst);
+        cluster.pass("30s");
+
+        cluster.elect(third);
+        cluster.pass("20s");
+
+        assertThat(cluster.starts()).containsExactly("00:01:00", "00:01:45");
+    }
+
+    @Test
+    void aStallOfTheSuccessorAddsOnlyItsOwnLengthAndTheWaitIsAProblem() {
+        start(false, true);
+        duringFirstRun(this::crashFirst);
+        cluster.pass("30s");
+        look(second);
+
+        second.frozen = true;
+        cluster.pass("5s");
+        second.frozen = false;
+        cluster.pass("20s");
+
+        assertThat(seen.getFirst().problem().reason()).isEqualTo(JobProblem.Reason.WAITING_FOR_NODE);
+        assertThat(cluster.starts()).hasSize(2).last().asString().isBetween("00:01:50", "00:01:52");
+    }
+
+    @Test
     void byDefaultARunDoesNotOverlapOneThatIsPaused() {
         schedule = node -> node.cron("*/5 * * * * *");
         start(false, false);

@@ -194,7 +194,7 @@ class BracketTests {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Undecided.class, UndecidedListener.class, Both.class})
+    @ValueSource(classes = {Undecided.class, UndecidedListener.class, Both.class, Hook.class})
     void aRevocationBesideWorkMustStateItsOrder(Class<?> bean) {
         runner(List.of(bean))
                 .run(context -> assertThat(context.getStartupFailure())
@@ -432,6 +432,17 @@ class BracketTests {
         }
     }
 
+    /** A subclass can give the empty method any effect. */
+    static class Hook {
+
+        @OnLeaderRevoked
+        void end() {
+            afterEnd();
+        }
+
+        protected void afterEnd() {}
+    }
+
     static class Logging {
 
         private static final Logger LOGGER = LoggerFactory.getLogger(Logging.class);
@@ -452,6 +463,7 @@ class BracketTests {
 
         private void print(String text) {
             System.out.println(text);
+            IO.println(text);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.omnipaxos.spring.scheduling;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -378,6 +380,20 @@ class JobTimingTests {
 
         assertThat(output)
                 .containsOnlyOnce("uses the time zone UTC on this node, but Europe/Berlin on its last leader");
+    }
+
+    @Test
+    void aNodeWithAnotherDefaultZoneIsRefusedOnlyBesideARunningOne() {
+        SimulatedNode running = cluster.node().cron(HOURLY, ZoneId.of("Europe/Berlin"));
+        cluster.elect(running);
+        cluster.inContact.add(running.pid);
+        cluster.pass("5s");
+        SimulatedNode starting = cluster.node().cron(HOURLY);
+
+        assertThatThrownBy(starting.jobs.node()::requireSameZones).hasMessageContainingAll("UTC", "Europe/Berlin");
+
+        cluster.crash(running);
+        assertThatNoException().isThrownBy(starting.jobs.node()::requireSameZones);
     }
 
     @Test

@@ -127,7 +127,7 @@ class UnfinishedTimesTests {
     }
 
     @Test
-    void timesThatRerunsDisplaceAreListedButThoseOfASlowRunAreNot() {
+    void timesThatPassBehindASlowRunOrBehindRerunsAreListed() {
         SimulatedNode leader = failFiveTimesAndSucceed();
         leader.work = () -> {
             leader.work = () -> {};
@@ -135,7 +135,8 @@ class UnfinishedTimesTests {
         };
         cluster.pass("1M");
         assertThat(cluster.record().totals().skipped()).isPositive();
-        assertThat(listed(leader)).hasSize(5);
+        assertThat(listed(leader)).hasSize(7).endsWith("00:22 SKIPPED", "00:23 SKIPPED");
+        assertThat(cluster.records.openTimes(JOB).ranges()).hasSize(6);
         long skipped = cluster.record().totals().skipped();
         leader.work = () -> {
             if (ScheduledRun.current().orElseThrow().scheduledTime().isBefore(at("00:06"))) {
@@ -146,9 +147,20 @@ class UnfinishedTimesTests {
         CompletableFuture<Integer> requested = leader.jobs.rerunUnfinished(JOB);
         cluster.pass("10M");
 
-        assertThat(requested).isCompletedWithValue(5);
+        assertThat(requested).isCompletedWithValue(7);
         long displaced = cluster.record().totals().skipped() - skipped;
         assertThat(listed(leader)).isNotEmpty().hasSize((int) displaced).allMatch(time -> time.endsWith("MISSED"));
+    }
+
+    @Test
+    void theSkippedTimesOfAJobThatAlwaysOverrunsDoNotDisplaceAFailure() {
+        SimulatedNode leader = failFiveTimesAndSucceed();
+        leader.work = () -> cluster.pass("70S");
+
+        cluster.pass("5H");
+
+        assertThat(leader.jobs.unfinished(JOB).dropped()).isPositive();
+        assertThat(listed(leader)).startsWith("00:01 FAILED");
     }
 
     @Test

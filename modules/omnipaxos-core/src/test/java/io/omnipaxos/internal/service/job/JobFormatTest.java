@@ -91,9 +91,15 @@ class JobFormatTest {
         DataInputStream records = input(snapshot);
         JobCodec.readSnapshot(records, (name, job) -> {});
         int endOfRecords = snapshot.length - records.available();
+        int ranges = log.service
+                .allOpenTimes()
+                .mapToInt(job -> job.getValue().ranges().size())
+                .sum();
+        int endOfTimes = snapshot.length - 1 - ranges * (Integer.BYTES + Long.BYTES);
         for (int length = 0; length < snapshot.length; length++) {
             byte[] truncated = Arrays.copyOf(snapshot, length);
-            if (length != endOfRecords) {
+            // Earlier releases end their snapshots there.
+            if (length != endOfRecords && length != endOfTimes) {
                 assertThatIOException().isThrownBy(() -> log.machine.restore(input(truncated)));
             }
         }

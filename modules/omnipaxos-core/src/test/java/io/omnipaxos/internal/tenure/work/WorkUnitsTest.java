@@ -42,6 +42,20 @@ class WorkUnitsTest {
     }
 
     @Test
+    void aTransactionCountsAsLongAfterAShortRunAndUntilTheNextOneIsLikely() {
+        WorkUnits.begin("batch", WorkUnits.Kind.TRANSACTION, () -> false);
+        assertThat(units.isInLongTransaction()).isFalse();
+
+        nanos.addAndGet(AdmittedWork.SHORT_RUN.toNanos());
+        assertThat(units.isInLongTransaction()).isTrue();
+        WorkUnits.end("batch");
+        assertThat(units.isInLongTransaction()).isTrue();
+
+        nanos.addAndGet(2 * AdmittedWork.SHORT_RUN.toNanos());
+        assertThat(units.isInLongTransaction()).isFalse();
+    }
+
+    @Test
     void theInterruptFollowsTheOutermostUnit() {
         begin("transaction");
         begin("call");

@@ -34,8 +34,7 @@ public record FailedKey(
      * @param record the key's own, with its errors and without the pause of its job
      */
     static @Nullable FailedKey of(JobCondition key, JobRecord record, long now) {
-        JobProblem problem =
-                JobReport.lastTime(record.runs(), record.passedTimes(), key.open(), Problems.Kind.KEYED, now);
+        JobProblem problem = JobReport.lastTime(record.runs(), record, key.open(), Problems.Kind.KEYED, now);
         if (problem == null) {
             return null;
         }

@@ -42,7 +42,7 @@ public final class JobReport {
                         ? Problems.at(Objects.requireNonNull(confirmed), assessment.now())
                         : lastTime(
                                 assessment.runs(),
-                                assessment.record().passedTimes(),
+                                assessment.record(),
                                 job.openTimes(),
                                 Kind.of(job),
                                 assessment.now()));
@@ -60,7 +60,7 @@ public final class JobReport {
                         unusual,
                         now,
                         "")
-                : lastTime(record.runs(), record.passedTimes(), open, kind, now);
+                : lastTime(record.runs(), record, open, kind, now);
     }
 
     /**
@@ -123,8 +123,7 @@ public final class JobReport {
      * What went wrong with the latest time that is over. It counts until a later run has ended, or it is dismissed. Times in the future come from a clock
      * that was ahead, so they are not missed, and hide no missed time.
      */
-    static @Nullable JobProblem lastTime(
-            List<RunRecord> runs, List<PassedTimes> passedTimes, OpenTimes open, Kind kind, long now) {
+    static @Nullable JobProblem lastTime(List<RunRecord> runs, JobRecord record, OpenTimes open, Kind kind, long now) {
         long future = now + Schedule.CLOCK_TOLERANCE;
         RunRecord last = null;
         long lastStart = Schedule.LONG_AGO;
@@ -136,14 +135,14 @@ public final class JobReport {
                 }
             }
         }
-        for (PassedTimes passed : passedTimes) {
+        for (PassedTimes passed : record.passedTimes()) {
             boolean isDismissed =
                     !passed.schedule().startsWith("fixed") && open.isSettled(passed.first(), passed.last());
             if (passed.reason().isMissed() && passed.last() > lastStart && passed.last() <= future && !isDismissed) {
                 return Problems.of(Reason.MISSED, kind, "", passed.first(), now, "");
             }
         }
-        if (last == null || isSettled(last, open)) {
+        if (last == null || isDismissed(last, runs, record, open)) {
             return null;
         }
         Reason reason = switch (last.outcome()) {
@@ -165,6 +164,15 @@ public final class JobReport {
         return time != null && time.isRetried() ? Problems.retried(problem, time, detail) : problem;
     }
 
+    /** The list lacks a time of an adopted method that one of several tenants has completed, and all times of a job without cron. */
+    private static boolean isDismissed(RunRecord run, List<RunRecord> runs, JobRecord record, OpenTimes open) {
+        return isSettled(run, open)
+                && record.schedules().stream().anyMatch(ScheduleRecord::cron)
+                && runs.stream()
+                        .noneMatch(other -> other.outcome() == RunRecord.Outcome.SUCCEEDED
+                                && other.claim().scheduledAt() == run.claim().scheduledAt());
+    }
+
     /** Whether a run has left a time unfinished, and that has been dismissed or made up since. A run without a record leaves none. */
     private static boolean isSettled(RunRecord run, OpenTimes open) {
         long time = run.claim().scheduledAt();
@@ -179,6 +187,7 @@ public final class JobReport {
         int failures = job.consecutiveFailures();
         boolean areHandled = failures > 0
                 && open.dropped() == 0
+                && (job.problem() == null || !open.ranges().isEmpty())
                 && job.runs().reversed().stream()
                         .filter(run -> OpenTimes.leavesOpen(run.outcome()))
                         .limit(failures)

@@ -1,0 +1,2 @@
+/** The application of the scenario with retries. */
+package io.omnipaxos.faults.billing;
