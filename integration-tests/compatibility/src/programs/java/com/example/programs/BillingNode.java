@@ -1,9 +1,9 @@
 package com.example.programs;
 
-import io.omnipaxos.spring.scheduling.ScheduledRun;
 import com.example.support.Application;
 import com.example.support.Program;
 import io.omnipaxos.spring.LeaderOnly;
+import io.omnipaxos.spring.scheduling.ScheduledRun;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;

@@ -1,7 +1,5 @@
 package io.omnipaxos.compatibility;
 
-import tools.jackson.databind.node.MissingNode;
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +8,7 @@ import io.omnipaxos.fixtures.FreePorts;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Three processes of {@code BillingNode} in embedded mode with the default timings, and their tables in PostgreSQL. The runs of
@@ -131,7 +131,9 @@ public final class BillingCluster implements AutoCloseable {
 
     /** Repairs the fee, and asserts that a rerun of its unfinished time books it once. */
     void rerunFee(Instant time) {
-        assertThat(unfinishedFee(time).isMissingNode()).as("whether the time is no longer listed").isFalse();
+        assertThat(unfinishedFee(time).isMissingNode())
+                .as("whether the time is no longer listed")
+                .isFalse();
         sql.execute("update fee set broken = false");
         act(Map.of("action", "rerun-job", "job", "fees", "time", time.toString()));
         patiently("the rerun").until(() -> unfinishedFee(time).isMissingNode());

@@ -58,10 +58,15 @@ final class RetryScenario {
             Run.polling("the night is billed")
                     .atMost(Progress.BOUND)
                     .ignoreExceptions()
-                    .until(() -> commits(Variant.OMNIPAXOS, due) > 0 && jdbc.queryForList("select 1 from scheduled_tasks").isEmpty());
+                    .until(() -> commits(Variant.OMNIPAXOS, due) > 0
+                            && jdbc.queryForList("select 1 from scheduled_tasks")
+                                    .isEmpty());
             // A late commit of the struck node would follow by then.
             run.proceed(1.5);
-            System.out.println(strike + ": " + Stream.of(Variant.values()).map(variant -> commits(variant, due)).toList());
+            System.out.println(strike + ": "
+                    + Stream.of(Variant.values())
+                            .map(variant -> commits(variant, due))
+                            .toList());
         }
         assertThat(jdbc.queryForList("select due from night", Long.class))
                 .allSatisfy(due -> assertThat(commits(Variant.OMNIPAXOS, due)).isEqualTo(1));
@@ -73,12 +78,14 @@ final class RetryScenario {
         run.awaitEvent("a leader", since, event -> event.kind() == Kind.HOLD);
         Run.polling("ShedLock's lock is free")
                 .atMost(Progress.BOUND)
-                .until(() -> jdbc.queryForList("select 1 from shedlock where lock_until > timezone('utc', now())").isEmpty());
+                .until(() -> jdbc.queryForList("select 1 from shedlock where lock_until > timezone('utc', now())")
+                        .isEmpty());
         List<Node> followers = run.cluster().nodesExcept(run.leader());
         for (Node follower : followers) {
             follower.activate(Condition.SHEDLOCK_STANDBY);
         }
-        long due = (Instant.now().getEpochSecond() / BillingApplication.PERIOD_SECONDS + 2) * BillingApplication.PERIOD_SECONDS;
+        long due = (Instant.now().getEpochSecond() / BillingApplication.PERIOD_SECONDS + 2)
+                * BillingApplication.PERIOD_SECONDS;
         jdbc.update("insert into night values (?)", due);
         jdbc.update(
                 "insert into scheduled_tasks (task_name, task_instance, execution_time, picked, version) values ('bill', ?, to_timestamp(?), false, 1)",
@@ -88,7 +95,9 @@ final class RetryScenario {
             run.awaitEvent(
                     variant + " bills",
                     since,
-                    event -> event.kind() == Kind.WORK_BEGIN && event.subject().equals(variant.name()) && event.value() == due);
+                    event -> event.kind() == Kind.WORK_BEGIN
+                            && event.subject().equals(variant.name())
+                            && event.value() == due);
         }
         for (Node follower : followers) {
             follower.deactivate(Condition.SHEDLOCK_STANDBY);
@@ -120,7 +129,8 @@ final class RetryScenario {
     }
 
     private double commits(Variant variant, long due) {
-        return jdbc.queryForObject("select count(*) from invoice where variant = ? and due = ?", Double.class, variant.name(), due)
+        return jdbc.queryForObject(
+                        "select count(*) from invoice where variant = ? and due = ?", Double.class, variant.name(), due)
                 / BillingApplication.INVOICES;
     }
 }

@@ -1,8 +1,8 @@
 package io.omnipaxos.faults;
 
-import io.omnipaxos.fixtures.PostgresServer;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnipaxos.fixtures.PostgresServer;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -1,6 +1,5 @@
 package io.omnipaxos.internal.fencing;
 
-import java.util.function.Function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,11 +99,13 @@ class RestoredTimesTests {
 
         assertThat(rerun(time).outcome()).isEqualTo(Outcome.SUCCEEDED);
         assertThat(invoicesOf(time)).isOne();
-        assertThat(JDBC.queryForList("select token from omnipaxos_fence where scheduled_time > 0")).hasSizeLessThan(13);
+        assertThat(JDBC.queryForList("select token from omnipaxos_fence where scheduled_time > 0"))
+                .hasSizeLessThan(13);
     }
 
     private void startReplica() {
-        start(builder -> builder.initializers(starting -> starting.getBeanFactory().registerSingleton("dataSource", DATABASE))
+        start(builder -> builder.initializers(
+                        starting -> starting.getBeanFactory().registerSingleton("dataSource", DATABASE))
                 .run("--spring.main.banner-mode=off", "--omnipaxos.mode=database"));
     }
 

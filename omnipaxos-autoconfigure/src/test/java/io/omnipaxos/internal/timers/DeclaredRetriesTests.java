@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.timers;
 
-import io.omnipaxos.internal.service.job.Retries;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnipaxos.internal.service.job.Retries;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import org.junit.jupiter.api.Test;
@@ -16,14 +16,16 @@ class DeclaredRetriesTests {
 
     @Test
     void theAttributesMayBePlaceholders() {
-        new ApplicationContextRunner().withPropertyValues("retries=3", "delay=PT2S").run(context -> {
-            Retries retries = new DeclaredRetries(context.getBeanFactory())
-                    .of(ScheduledMethod.of(Configured.class, Configured.class.getMethod("bill")));
+        new ApplicationContextRunner()
+                .withPropertyValues("retries=3", "delay=PT2S")
+                .run(context -> {
+                    Retries retries = new DeclaredRetries(context.getBeanFactory())
+                            .of(ScheduledMethod.of(Configured.class, Configured.class.getMethod("bill")));
 
-            assertThat(retries).isEqualTo(new Retries(3, 2000, 5000));
-            assertThat(retries.delayAfter(2)).isEqualTo(4000);
-            assertThat(retries.delayAfter(1000)).isEqualTo(5000);
-        });
+                    assertThat(retries).isEqualTo(new Retries(3, 2000, 5000));
+                    assertThat(retries.delayAfter(2)).isEqualTo(4000);
+                    assertThat(retries.delayAfter(1000)).isEqualTo(5000);
+                });
     }
 
     @Test

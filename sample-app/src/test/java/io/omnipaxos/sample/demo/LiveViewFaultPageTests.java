@@ -1,6 +1,5 @@
 package io.omnipaxos.sample.demo;
 
-import io.omnipaxos.leadership.Leaderships;
 import static io.omnipaxos.sample.demo.LiveView.row;
 import static io.omnipaxos.sample.demo.LiveViewFixture.cluster;
 import static io.omnipaxos.sample.demo.LiveViewFixture.portOf;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnipaxos.fixtures.Relay;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Leadership;
+import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.scheduling.ScheduledJobs;
 import io.omnipaxos.spring.test.cluster.TestCluster;

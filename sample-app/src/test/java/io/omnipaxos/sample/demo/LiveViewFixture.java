@@ -1,9 +1,9 @@
 package io.omnipaxos.sample.demo;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import io.omnipaxos.fixtures.PostgresServer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.scheduling.JobKey;
 import io.omnipaxos.spring.scheduling.KeyedJobOptions;

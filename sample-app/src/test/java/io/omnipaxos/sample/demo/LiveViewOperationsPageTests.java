@@ -74,7 +74,8 @@ class LiveViewOperationsPageTests {
 
         view.click(row("app-" + other), "Resign");
         view.click("dialog", "Resign");
-        view.awaitText("#outcome .bad", "no other node could take over from app-" + other, "app-" + leader + " is on standby");
+        view.awaitText(
+                "#outcome .bad", "no other node could take over from app-" + other, "app-" + leader + " is on standby");
 
         view.click(row("app-" + leader), "Resume");
         view.awaitText(row("app-" + leader), "Reachable");

@@ -4,9 +4,7 @@ import static io.omnipaxos.sample.demo.LiveView.row;
 import static io.omnipaxos.sample.demo.LiveViewFixture.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -193,7 +191,6 @@ class LiveViewSetupPageTests {
         assertThat(isPaused(node)).isTrue();
     }
 
-    /** Returns the JDBC URL. */
     /** Sends the request from the page, with its cookies, and returns the status. */
     private String pauseWithoutToken(String path) throws Exception {
         return fixture.browser().evaluate("""

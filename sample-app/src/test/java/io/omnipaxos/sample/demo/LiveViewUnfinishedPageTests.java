@@ -1,13 +1,12 @@
 package io.omnipaxos.sample.demo;
 
-import io.omnipaxos.fixtures.Relay;
-import org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext;
 import static io.omnipaxos.sample.demo.LiveView.row;
 import static io.omnipaxos.sample.demo.LiveViewFixture.cluster;
 import static io.omnipaxos.sample.demo.LiveViewFixture.portOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnipaxos.fixtures.Relay;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.scheduling.JobKey;
 import io.omnipaxos.spring.scheduling.KeyedJobOptions;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
@@ -59,7 +59,9 @@ class LiveViewUnfinishedPageTests {
             keyed.declare(
                     "export",
                     KeyedJobOptions.defaults().refreshInterval(Duration.ofMillis(200)),
-                    () -> tenants.stream().map(tenant -> JobKey.cron(tenant, YEARLY, "UTC")).toList(),
+                    () -> tenants.stream()
+                            .map(tenant -> JobKey.cron(tenant, YEARLY, "UTC"))
+                            .toList(),
                     run -> work());
         }
 
@@ -71,7 +73,9 @@ class LiveViewUnfinishedPageTests {
         }
 
         private void work() {
-            Assert.state(!broken.get(), "the tax service of the northern region has not responded to any request since midnight");
+            Assert.state(
+                    !broken.get(),
+                    "the tax service of the northern region has not responded to any request since midnight");
         }
 
         void repair() {
@@ -146,7 +150,10 @@ class LiveViewUnfinishedPageTests {
         fixture.browser().resize(360, 740);
         LiveView list = fixture.open(node, "");
         list.awaitText(row("bill") + " .note", "since midnight");
-        assertThat(fixture.browser().evaluate("[...document.querySelectorAll('.note')].some(note => note.scrollWidth > note.clientWidth)"))
+        assertThat(
+                        fixture.browser()
+                                .evaluate(
+                                        "[...document.querySelectorAll('.note')].some(note => note.scrollWidth > note.clientWidth)"))
                 .isEqualTo("false");
 
         list.click("#view", "Pause all");
@@ -157,8 +164,7 @@ class LiveViewUnfinishedPageTests {
         list.awaitText("#unfinished", "Attempt 2 follows at");
         assertThat(fixture.browser().evaluate("""
                         (([one, other]) => other.left - one.right >= 6)(
-                            [...document.querySelectorAll('#unfinished button')].map(button => button.getBoundingClientRect()))"""))
-                .isEqualTo("true");
+                            [...document.querySelectorAll('#unfinished button')].map(button => button.getBoundingClientRect()))""")).isEqualTo("true");
         fixture.browser().screenshot(Path.of("target", "retry-narrow.png"));
         fixture.browser().resize(1366, 768);
 
@@ -189,7 +195,8 @@ class LiveViewUnfinishedPageTests {
 
         view.awaitText("#outcome .bad", "the node did not respond");
         assertThat(view.text("#outcome")).doesNotContain("CSRF");
-        assertThat(fixture.browser().evaluate("document.activeElement.textContent")).isEqualTo("Pause");
+        assertThat(fixture.browser().evaluate("document.activeElement.textContent"))
+                .isEqualTo("Pause");
     }
 
     private void runFor(LiveView view, boolean again) throws Exception {
@@ -210,7 +217,9 @@ class LiveViewUnfinishedPageTests {
                 ? fixture.startReplica("app-1", fixture.startDatabase(), Nights.class)
                 : fixture.start(cluster(1)
                                 .application(Nights.class)
-                                .property("spring.main.web-application-type", setup == Setup.WEBFLUX ? "reactive" : "servlet"))
+                                .property(
+                                        "spring.main.web-application-type",
+                                        setup == Setup.WEBFLUX ? "reactive" : "servlet"))
                         .context(1);
         assertThat(node instanceof ReactiveWebApplicationContext).isEqualTo(setup == Setup.WEBFLUX);
         jobs = node.getBean(ScheduledJobs.class);
@@ -226,7 +235,8 @@ class LiveViewUnfinishedPageTests {
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> jobs.unfinished(job).times().stream()
-                            .anyMatch(time -> time.scheduledTime().equals(night) && time.attempt() == 1 && !time.rerunning()));
+                            .anyMatch(time ->
+                                    time.scheduledTime().equals(night) && time.attempt() == 1 && !time.rerunning()));
         }
     }
 

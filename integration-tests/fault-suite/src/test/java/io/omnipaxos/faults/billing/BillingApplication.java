@@ -1,18 +1,18 @@
 package io.omnipaxos.faults.billing;
 
-import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.leadership.Leadership;
-import io.omnipaxos.faults.workload.Workload;
-import io.omnipaxos.faults.node.NodeApplication;
-import io.omnipaxos.faults.node.Condition;
-import io.omnipaxos.faults.history.Event.Kind;
-import io.omnipaxos.faults.history.Recorder;
-import io.omnipaxos.faults.application.ShedLockSetup;
 import static org.awaitility.Awaitility.await;
 
 import com.github.kagkarlsson.scheduler.Scheduler;
 import com.github.kagkarlsson.scheduler.task.FailureHandler;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
+import io.omnipaxos.faults.application.ShedLockSetup;
+import io.omnipaxos.faults.history.Event.Kind;
+import io.omnipaxos.faults.history.Recorder;
+import io.omnipaxos.faults.node.Condition;
+import io.omnipaxos.faults.node.NodeApplication;
+import io.omnipaxos.faults.workload.Workload;
+import io.omnipaxos.internal.node.RestartableNode;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.spring.LeaderOnly;
 import io.omnipaxos.spring.scheduling.ScheduledRun;
 import java.nio.file.Path;
@@ -135,7 +135,9 @@ public class BillingApplication {
         @Scheduled(cron = CRON, zone = "UTC")
         @Transactional
         public void withOmniPaxos() {
-            bill(Variant.OMNIPAXOS, ScheduledRun.current().orElseThrow().scheduledTime().getEpochSecond());
+            bill(
+                    Variant.OMNIPAXOS,
+                    ScheduledRun.current().orElseThrow().scheduledTime().getEpochSecond());
         }
 
         @SchedulerLock(name = "bill", lockAtLeastFor = "2s")
@@ -158,7 +160,9 @@ public class BillingApplication {
             for (int customer = 0; customer < INVOICES; customer++) {
                 jdbc.update("insert into invoice values (?, ?, ?)", variant.name(), due, customer);
                 // Stands for a call to another system, which ignores interrupts.
-                new CompletableFuture<>().completeOnTimeout(due, 100, TimeUnit.MILLISECONDS).join();
+                new CompletableFuture<>()
+                        .completeOnTimeout(due, 100, TimeUnit.MILLISECONDS)
+                        .join();
             }
         }
     }

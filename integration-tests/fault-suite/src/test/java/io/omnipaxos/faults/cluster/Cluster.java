@@ -1,9 +1,9 @@
 package io.omnipaxos.faults.cluster;
 
-import io.omnipaxos.faults.billing.BillingApplication;
 import io.omnipaxos.faults.adoption.ShedLockApplication;
 import io.omnipaxos.faults.application.Job;
 import io.omnipaxos.faults.application.Ledger;
+import io.omnipaxos.faults.billing.BillingApplication;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.history.Recorder;
 import io.omnipaxos.faults.outbox.RelayApplication;

@@ -9,7 +9,7 @@ import io.omnipaxos.spring.StartupFault;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.concurrent.locks.LockSupport;
 
 /** Keeps a node from joining one whose cron schedules without a zone have other times. Each would run a daily job once a day. */
 final class ZoneCheck {
@@ -18,6 +18,8 @@ final class ZoneCheck {
     private static final long WITHOUT_LEADER_SECONDS = 2;
 
     private static final long WITH_LEADER_SECONDS = 10;
+
+    private static final long POLL_NANOS = 20_000_000;
 
     private ZoneCheck() {}
 
@@ -28,12 +30,22 @@ final class ZoneCheck {
                 && !(cluster.leader().isPresent() && completes(read, WITH_LEADER_SECONDS))) {
             return;
         }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHOUT_LEADER_SECONDS);
         List<StartupFault> faults = jobs.stream()
-                .flatMap(job -> Stream.ofNullable(job.zoneOfRunningNode()).map(zones -> fault(job, zones)))
+                .flatMap(job -> job.otherZone().filter(_ -> runsElsewhere(job, deadline)).stream()
+                        .map(zones -> fault(job, zones)))
                 .toList();
         if (!faults.isEmpty()) {
             throw new OmniPaxosStartupException(faults);
         }
+    }
+
+    /** A node that has just started can have the records before it knows who leads. */
+    private static boolean runsElsewhere(Job job, long deadline) {
+        while (!job.runsElsewhere() && deadline - System.nanoTime() > 0) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return job.runsElsewhere();
     }
 
     private static boolean completes(CompletableFuture<?> read, long seconds) {

@@ -1,9 +1,9 @@
 package io.omnipaxos.spring.scheduling;
 
-import static org.assertj.core.api.Assertions.assertThatNoException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.omnipaxos.spring.scheduling.SimulatedCluster.JOB;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnipaxos.internal.guard.CallObserver;
 import io.omnipaxos.service.job.JobRecord.Totals;

@@ -36,7 +36,9 @@ class StandbyDuringRunsTests {
     @ValueSource(strings = {"plain", "named", "keyed/a"})
     void aRunOutlastsTheDrainTimeoutAndThenItsWorkLeaves(String job) {
         ScheduledJobs jobs = cluster.bean(cluster.awaitLeader(), ScheduledJobs.class);
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> jobs.requestRun(job).join());
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> jobs.requestRun(job).join());
         long holder = await().atMost(TIMEOUT)
                 .until(() -> jobs.record(job).runs(), runs -> !runs.isEmpty())
                 .getFirst()
@@ -44,7 +46,9 @@ class StandbyDuringRunsTests {
                 .node();
         Standby standby = cluster.bean(holder, Standby.class);
 
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> !standby.begin(holder).join());
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> !standby.begin(holder).join());
         Application.mayEnd.release();
 
         await().atMost(TIMEOUT).until(() -> standby.begin(holder).join());
