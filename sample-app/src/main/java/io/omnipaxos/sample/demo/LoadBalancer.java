@@ -50,7 +50,7 @@ class LoadBalancer {
         this.nodes = nodes;
     }
 
-    @RequestMapping({"/omnipaxos-dashboard/**", "/actuator/omnipaxos", "/outage"})
+    @RequestMapping({"/omnipaxos-dashboard/**", "/actuator/omnipaxos", "/outage", "/tenants/**"})
     ResponseEntity<byte[]> forward(HttpServletRequest request) throws IOException, InterruptedException {
         boolean isRead = HttpMethod.GET.matches(request.getMethod());
         String target =
