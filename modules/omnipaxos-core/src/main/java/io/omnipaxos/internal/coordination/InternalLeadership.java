@@ -12,7 +12,6 @@ import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -160,7 +159,7 @@ final class InternalLeadership implements Leadership, LeadershipView, WorkOwner 
     }
 
     @Override
-    public WorkContext.Key<AdmittedWork> attach(Collection<? extends AdmittedWork> running) {
+    public WorkContext.Key<AdmittedWork> workKey() {
         return key;
     }
 

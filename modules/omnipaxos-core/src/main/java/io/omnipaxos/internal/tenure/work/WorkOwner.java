@@ -2,7 +2,6 @@ package io.omnipaxos.internal.tenure.work;
 
 import io.omnipaxos.leadership.WorkContext;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,8 +20,8 @@ public interface WorkOwner {
      */
     CompletableFuture<Boolean> renew(long token);
 
-    /** Called once for each {@code Admissions}, with a live view of its running work. Returns the key under which threads bind that work. */
-    default WorkContext.Key<AdmittedWork> attach(Collection<? extends AdmittedWork> running) {
+    /** Called once for each {@code Admissions}. Returns the key under which threads bind its work. */
+    default WorkContext.Key<AdmittedWork> workKey() {
         return new WorkContext.Key<>();
     }
 
