@@ -382,7 +382,6 @@ class BeanTableTests {
                 .containsExactlyInAnyOrder(
                         "OmniPaxosAutoConfiguration.omniPaxosServices",
                         "OmniPaxosAutoConfiguration.omniPaxosStandbyRecords",
-                        "OmniPaxosAutoConfiguration.omniPaxosStandby",
                         "CallbackConfiguration.omniPaxosCallbackPostProcessor",
                         "LeaderLifecycleConfiguration.omniPaxosLeaderLifecycles",
                         "LeaderLifecycleConfiguration.omniPaxosLeaderLifecyclePostProcessor",

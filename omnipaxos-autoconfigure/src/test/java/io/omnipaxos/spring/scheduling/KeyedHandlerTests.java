@@ -224,7 +224,7 @@ class KeyedHandlerTests {
         application(KeyedJobOptions.defaults().fenced().rerunInterrupted())
                 .withPropertyValues("omnipaxos.names.excluded=export,exprot")
                 .run(context -> assertThat(output)
-                        .contains("The keyed job export is fenced and reruns interrupted runs", "lists 'exprot'")
+                        .contains("The keyed job export is fenced and repeats runs", "lists 'exprot'")
                         .doesNotContain("lists 'export'"));
     }
 

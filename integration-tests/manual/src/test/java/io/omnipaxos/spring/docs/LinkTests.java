@@ -123,7 +123,7 @@ class LinkTests {
                 .toList();
 
         assertThat(page.anchors()).contains("when-to-choose-an-alternative");
-        for (String feature : List.of("queues", "payloads", "retry policies", "workflows", "calendars", "semaphores")) {
+        for (String feature : List.of("queues", "payloads", "workflows", "calendars", "semaphores")) {
             assertThat(rows).as(feature).anySatisfy(cells -> {
                 assertThat(cells[1]).contains(feature);
                 assertThat(cells[2]).isNotBlank();

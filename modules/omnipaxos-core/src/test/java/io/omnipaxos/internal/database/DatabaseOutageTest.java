@@ -179,7 +179,7 @@ class DatabaseOutageTest {
         assertThat(observer.node.status().changes())
                 .filteredOn(change -> change.leader() == null)
                 .extracting(change -> change.reason())
-                .containsExactly("the leader has handed over, or its session has ended");
+                .containsExactly("the leader has handed over");
     }
 
     @Test

@@ -32,6 +32,11 @@ final class NoFencing implements CallFencing {
     }
 
     @Override
+    public boolean isPartOfAwaitedRun(MethodInvocation invocation, long token) {
+        return false;
+    }
+
+    @Override
     public @Nullable Object proceedAsTask(
             Class<?> type, Method task, String name, Leadership leadership, long token, Continuation call)
             throws Throwable {

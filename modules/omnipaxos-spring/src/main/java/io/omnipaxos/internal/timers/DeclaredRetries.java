@@ -23,7 +23,11 @@ public final class DeclaredRetries {
         this.beans = beans;
     }
 
-    /** @throws OmniPaxosStartupException if an attribute is invalid */
+    /**
+     * Reads the attributes of a job.
+     *
+     * @throws OmniPaxosStartupException if an attribute is invalid
+     */
     public Retries of(ScheduledMethod job) {
         LeaderOnly annotation = job.annotation();
         try {

@@ -18,7 +18,11 @@ public record Retries(int maxRetries, long delay, long maxDelay) {
     /** The limit of both delays. */
     public static final Duration LONGEST_DELAY = Duration.ofDays(365);
 
-    /** @throws IllegalArgumentException if a value is negative or too large */
+    /**
+     * Creates the policy that an application has stated.
+     *
+     * @throws IllegalArgumentException if a value is negative or too large
+     */
     public static Retries of(long maxRetries, Duration delay, Duration maxDelay) {
         if (maxRetries < 0) {
             throw new IllegalArgumentException("maxRetries must not be negative, but is " + maxRetries);

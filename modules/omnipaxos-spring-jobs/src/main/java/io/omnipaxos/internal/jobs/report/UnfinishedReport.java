@@ -67,7 +67,7 @@ public final class UnfinishedReport {
         return records.openTimes(name);
     }
 
-    /** @param job null for all jobs */
+    /** Returns a page of the times of a job, or of all jobs if that is null. */
     public UnfinishedTimes list(@Nullable String job, int offset, int limit) {
         List<UnfinishedTimes.Time> page = new ArrayList<>();
         long count = 0;
