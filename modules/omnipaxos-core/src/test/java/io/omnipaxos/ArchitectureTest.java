@@ -61,7 +61,7 @@ class ArchitectureTest {
             Set.of("internal.election", "internal.lease", "internal.replication", "internal.identity"),
             Set.of("replica"),
             Set.of("storage", "transport", "statemachine", "leadership"),
-            Set.of("internal.keys", "internal.service", "internal.slots"),
+            Set.of("internal.keys", "internal.service", "internal.slots", "internal.tickets"),
             Set.of("internal.tenure.work"),
             Set.of("internal.apply", "internal.admission", "lock"),
             Set.of("node", "service"),

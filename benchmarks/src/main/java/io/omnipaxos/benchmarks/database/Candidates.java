@@ -21,7 +21,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 final class Candidates {
 
     /** The feature level of the cluster. */
-    static final int LEVEL = Integer.getInteger("level", Services.LOCK_SLOTS_LEVEL);
+    static final int LEVEL = Integer.getInteger("level", Services.TICKETS_LEVEL);
 
     private Candidates() {}
 

@@ -24,8 +24,7 @@ final class DistinctKeys {
                 ConfigurableApplicationContext first = Candidates.omniPaxos(pool);
                 ConfigurableApplicationContext second = Candidates.omniPaxos(pool)) {
             List<FencedLocks> replicas = List.of(first.getBean(FencedLocks.class), second.getBean(FencedLocks.class));
-            System.out.printf(
-                    "| keys | lock rows | taken | their kB | log rows | heap MB |%n|---|---|---|---|---|---|%n");
+            System.out.printf("| keys | ticket rows | their kB | log rows | heap MB |%n|---|---|---|---|---|%n");
             for (int done = 0; done < KEYS; ) {
                 IntStream.range(done, done + AT_ONCE)
                         .mapToObj(key -> replicas.get(key % 2)
@@ -44,8 +43,8 @@ final class DistinctKeys {
 
     private static void print(int keys, JdbcTemplate jdbc) {
         String tables = jdbc.queryForObject("""
-                SELECT CONCAT_WS(' | ', COUNT(*), COUNT(NULLIF(claim_id, 0)), pg_total_relation_size('omnipaxos_lock') / 1024,
-                (SELECT COUNT(*) FROM omnipaxos_log)) FROM omnipaxos_lock""", String.class);
+                SELECT CONCAT_WS(' | ', COUNT(*), pg_total_relation_size('omnipaxos_ticket') / 1024,
+                (SELECT COUNT(*) FROM omnipaxos_log)) FROM omnipaxos_ticket""", String.class);
         ManagementFactory.getMemoryMXBean().gc();
         long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
         System.out.printf("| %d | %s | %.1f |%n", keys, tables, heap / 1e6);

@@ -390,11 +390,11 @@ class PostgresTransactionTests {
         application = new Application(stack, DATABASE, Guarded.class);
         guarded = application.bean(Guarded.class);
         String marks = "select token from " + application.fencingTable;
-        AtomicBoolean usesSlot = new AtomicBoolean();
-        Runnable look = () -> usesSlot.set(DATABASE.server().query(marks).isEmpty());
+        AtomicBoolean usesTicket = new AtomicBoolean();
+        Runnable look = () -> usesTicket.set(DATABASE.server().query(marks).isEmpty());
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             guarded.fenced(look);
-            return usesSlot.get();
+            return usesTicket.get();
         });
 
         callFenced(false, () -> insert(id));

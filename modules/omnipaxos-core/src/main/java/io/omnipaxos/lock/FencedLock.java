@@ -74,13 +74,7 @@ public interface FencedLock extends AutoCloseable {
 
     String key();
 
-    /**
-     * Returns the token of this acquisition, which is above those that earlier holders of any key have read.
-     *
-     * <p>In database mode with the lock table, the first call may wait for two writes to the log. In an outage it waits for up to 45
-     * seconds. An interrupt ends the wait once that has lasted half a second, and stays set. In both cases the lock is lost. The
-     * token of a lock that is lost or has ended by then is only certain to lie between those of the other holders of its key.
-     */
+    /** Returns the token of this acquisition, which is above those of all earlier holders of any key. */
     long fencingToken();
 
     /**

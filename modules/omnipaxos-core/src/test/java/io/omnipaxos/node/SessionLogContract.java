@@ -48,7 +48,7 @@ public abstract class SessionLogContract extends ServiceLogContract {
         locks.tryLock("key").orElseThrow().close();
 
         assertThat(coordinator.status().openSessions()).isOne();
-        assertThat(coordinator.status().clusterLocks()).isZero();
+        assertThat(coordinator.countLocks()).isZero();
     }
 
     @Test

@@ -102,7 +102,7 @@ class FencedLocksTest {
         cluster.await(held.release());
         simulation.run(timeouts(1));
 
-        assertThat(cluster.node(1).status().clusterLocks()).isZero();
+        assertThat(cluster.node(1).countLocks()).isZero();
         assertThat(cluster.node(3).status().locksWaiting()).isZero();
     }
 
@@ -144,7 +144,7 @@ class FencedLocksTest {
         simulation.run(timeouts(0.5));
 
         assertThat(held.releaseAfter(LONG)).isFalse();
-        assertThat(cluster.node(2).status().clusterLocks()).isZero();
+        assertThat(cluster.node(2).countLocks()).isZero();
     }
 
     @Test

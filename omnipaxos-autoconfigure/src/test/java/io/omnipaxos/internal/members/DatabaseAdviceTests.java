@@ -118,10 +118,10 @@ class DatabaseAdviceTests extends AdviceScenarios {
     }
 
     @Test
-    void lockTableIsMissing() {
+    void ticketTableIsMissing() {
         createCluster(inDatabase, 1);
         stopAll();
-        jdbc.execute("DROP TABLE omnipaxos_lock");
+        jdbc.execute("DROP TABLE omnipaxos_ticket");
 
         cause(1, "database.initialize-schema=never", "Locks take turns in the log", "to your migrations");
         String script = sinceMistake().replaceFirst("(?s).*Add classpath:(\\S+) to your migrations.*", "$1");

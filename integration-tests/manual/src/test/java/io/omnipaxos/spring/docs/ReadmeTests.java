@@ -142,7 +142,7 @@ class ReadmeTests {
 
     @Test
     void theMigrationEqualsTheCompleteScript() throws IOException {
-        String script = new ClassPathResource("io/omnipaxos/spring/database/schema-all-postgresql.sql")
+        String script = new ClassPathResource("io/omnipaxos/spring/database/schema-initial-postgresql.sql")
                 .getContentAsString(StandardCharsets.UTF_8);
 
         assertThat(blocks(GETTING_STARTED, "sql").get(0)).isEqualToIgnoringWhitespace(script.replaceAll("--.*", ""));

@@ -32,8 +32,11 @@ public record Services(
     /** The feature level with the forced release of locks and the full history of jobs. All commands are written for it. */
     public static final int OPERATIONS_LEVEL = 3;
 
-    /** The feature level at which database mode grants locks in slots. */
+    /** The feature level at which earlier releases hold the locks of database mode in slots. No log is raised to it any more. */
     public static final int LOCK_SLOTS_LEVEL = 4;
+
+    /** The feature level at which database mode keeps its locks in the ticket table. */
+    public static final int TICKETS_LEVEL = 5;
 
     /** The address of the commands that raise the feature level. */
     public static final int FEATURE_LEVEL = 0;

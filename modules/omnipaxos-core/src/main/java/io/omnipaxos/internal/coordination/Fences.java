@@ -2,7 +2,6 @@ package io.omnipaxos.internal.coordination;
 
 import io.omnipaxos.internal.admission.Admissions;
 import io.omnipaxos.internal.admission.Nesting;
-import io.omnipaxos.internal.grant.BoundFence;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.WorkContext;
@@ -13,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The names and locks of one coordinator that a thread has bound or inherited. */
 final class Fences {
@@ -21,30 +19,22 @@ final class Fences {
     private static final long[] NONE = {};
 
     /** @param closed whether its scope has ended, so that only inherited contexts still have it */
-    private record Bound(
-            Fences owner, Fence fence, @Nullable LockClaim lock, LongSupplier assignment, AtomicBoolean closed)
-            implements BoundFence {
-
-        @Override
-        public Fence reveal() {
-            return lock == null ? fence : new Fence(fence.kind(), fence.name(), lock.fencingToken());
-        }
-    }
+    private record Bound(Fences owner, Fence fence, LongSupplier assignment, AtomicBoolean closed) {}
 
     Admission.Scope bind(Fence name, Admissions admissions) {
-        return bind(name, null, () -> {
+        return bind(name, () -> {
             long _ = admissions.boundTokenOrNone();
             return name.token();
         });
     }
 
-    Admission.Scope bind(LockClaim lock) {
-        return bind(new Fence(Fence.Kind.LOCK, lock.key(), lock.grantToken()), lock, lock::assignmentForCommand);
+    Admission.Scope bind(Claim lock) {
+        return bind(new Fence(Fence.Kind.LOCK, lock.key(), lock.fencingToken()), lock::assignmentForCommand);
     }
 
     /** @param assignment is asked before each command, and returns the number under which the log knows the grant */
-    private Admission.Scope bind(Fence fence, @Nullable LockClaim lock, LongSupplier assignment) {
-        Bound bound = new Bound(this, fence, lock, assignment, new AtomicBoolean());
+    private Admission.Scope bind(Fence fence, LongSupplier assignment) {
+        Bound bound = new Bound(this, fence, assignment, new AtomicBoolean());
         Admission.Scope scope =
                 fence.kind() == Fence.Kind.LOCK ? Nesting.enterLock(bound, fence.name()) : Nesting.enter(bound);
         return () -> {
@@ -54,15 +44,7 @@ final class Fences {
     }
 
     Optional<Fence> innermost() {
-        return visible().findFirst().map(Bound::reveal);
-    }
-
-    /** Returns the {@linkplain LockClaim#owner owner} of a lock that the calling thread requests. */
-    Object lockOwner() {
-        Optional<LockClaim> enclosing = WorkContext.current().isEmpty()
-                ? Optional.empty()
-                : visible().flatMap(bound -> Stream.ofNullable(bound.lock())).findFirst();
-        return enclosing.map(lock -> lock.owner).orElseGet(Thread::currentThread);
+        return visible().findFirst().map(Bound::fence);
     }
 
     Optional<String> innermostName() {
@@ -111,7 +93,6 @@ final class Fences {
 
     private static List<Long> numbers(Bound bound) {
         long assignment = bound.assignment().getAsLong();
-        LockClaim lock = bound.lock();
-        return assignment < 0 && lock != null ? List.of(lock.token.known(), assignment) : List.of(assignment);
+        return assignment < 0 ? List.of(bound.fence().token(), assignment) : List.of(assignment);
     }
 }

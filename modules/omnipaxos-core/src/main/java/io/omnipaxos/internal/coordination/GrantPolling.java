@@ -1,11 +1,12 @@
 package io.omnipaxos.internal.coordination;
 
-import io.omnipaxos.internal.slots.Slot;
+import io.omnipaxos.internal.service.session.LockTable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +26,14 @@ final class GrantPolling {
     /** Limits the expected time of a holder, so that a slow one does not delay the quick ones after it. */
     private static final long MAX_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private final SlotLocks slots;
+    private final Supplier<LockTable> table;
     private final Map<String, Wait> waits = new HashMap<>();
 
     /** The wait that ended last. A caller that queues for the same key again starts at its pace. */
     private @Nullable Wait latest;
 
-    GrantPolling(SlotLocks slots) {
-        this.slots = slots;
+    GrantPolling(Supplier<LockTable> table) {
+        this.table = table;
     }
 
     /** Polls for a key until the session no longer waits for it. */
@@ -84,18 +85,15 @@ final class GrantPolling {
 
         /** Returns false if the session has left the queue, or holds the key and so needs no poll to see its release. */
         boolean schedule() {
-            int ahead = slots.table().waitersAhead(key, session.id(), MAX_PLACE);
+            int ahead = table.get().waitersAhead(key, session.id(), MAX_PLACE);
             if (ahead < 0) {
                 waits.remove(key);
                 latest = this;
                 return false;
             }
-            Slot slot = slots.find(key);
-            if (slot == null ? slots.table().isHeldBy(key, session.id()) : slots.isHeldHere(slot)) {
+            if (table.get().isHeldBy(key, session.id())) {
                 return false;
             }
-            // The log's holder is then waiting too.
-            ahead += slot == null ? 0 : 1;
             long unchanged = session.attachment.host.nanos() - sinceNanos;
             long interval = Math.max(MIN_INTERVAL_NANOS * (1 + 2L * ahead), unchanged / BACK_OFF_DIVISOR * (1 + ahead));
             long delay = Math.max(interval, expectedWait(ahead) * 7 / 8);

@@ -20,6 +20,9 @@ final class LockLimit {
     /** The heap use of this process's unfinished requests, which the table may not have yet. */
     private long reservedBytes;
 
+    /** The locks that this process holds and the table does not have. They stay reserved. */
+    private int outsideTable;
+
     private boolean warned;
 
     LockLimit(int maxLocks, LongSupplier maxBytes) {
@@ -35,10 +38,16 @@ final class LockLimit {
         reservedBytes -= LockTable.footprint(key);
     }
 
+    /** Counts a lock that is held outside the table, or with -1 its end. */
+    void count(String key, int change) {
+        outsideTable += change;
+        reservedBytes += change * LockTable.footprint(key);
+    }
+
     /** Returns why a request for a key is refused, or null. A request may always wait for a key that is taken. */
     @Nullable
-    String refusal(LockTable table, int inSlots, String key, long wallMillis) {
-        boolean tooMany = table.size() + inSlots >= maxLocks;
+    String refusal(LockTable table, String key, long wallMillis) {
+        boolean tooMany = table.size() + outsideTable >= maxLocks;
         long room = maxBytes.getAsLong();
         boolean tooLarge = table.footprint() + reservedBytes + LockTable.footprint(key) > room;
         if (!(tooMany || tooLarge) || table.isTaken(key) || table.needsSweep(wallMillis)) {
@@ -46,7 +55,8 @@ final class LockLimit {
         }
         return tooMany
                 ? "the cluster has reached the limit of " + maxLocks + " locks. Check that locks are released"
-                : "the " + table.size() + " locks of the cluster have reached the limit of " + (room >> 20)
+                : "the " + (table.size() + outsideTable) + " locks of the cluster have reached the limit of "
+                        + (room >> 20)
                         + " MB of this node's heap, which they share with maps and the keys of jobs. Check that locks are released, increase the heap, or set"
                         + " omnipaxos.locks.max-locks";
     }

@@ -17,7 +17,7 @@ public record LockRelease(Outcome outcome, @Nullable LockStatus lock) {
         PENDING,
         /** The key is free. Nothing was changed. */
         NOT_TAKEN,
-        /** The key has another token than the expected one, its token is not known, or only a token can identify its holder. Nothing was changed. */
+        /** The key has another token than the expected one, or its token is not known. Nothing was changed. */
         OTHER_TOKEN
     }
 }

@@ -1,11 +1,13 @@
 package io.omnipaxos.internal.coordination;
 
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.internal.concurrent.ClusterWaits;
 import io.omnipaxos.internal.grant.Orphans;
+import io.omnipaxos.internal.runtime.LockDatabase;
 import io.omnipaxos.internal.service.LockEntry;
 import io.omnipaxos.internal.service.session.LockTable;
 import io.omnipaxos.internal.service.session.SessionCommand;
-import io.omnipaxos.internal.slots.Slot;
+import io.omnipaxos.internal.tickets.TicketTable;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.lock.LockException;
@@ -22,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +39,7 @@ final class Locks implements FencedLocks, Orphans {
     static final String SUSPENDED = "this node's session is suspended, because it was not renewed in time";
 
     static final String NO_TABLE =
-            "the cluster uses the lock table, but this replica has started without it. See its startup log, and restart it";
+            "the cluster uses the ticket table, but this replica has started without it. See its startup log, and restart it";
 
     /** Longer times would overflow a deadline. */
     private static final Duration LONGEST = Duration.ofDays(100 * 365);
@@ -51,55 +52,62 @@ final class Locks implements FencedLocks, Orphans {
 
     final Object monitor;
     final Fences fences;
-    final GrantPolling polling;
-    final OrphanedKeys orphans = new OrphanedKeys();
-    final SlotLocks slots;
-    final LockTokens tokens = new LockTokens(this);
+    final LockLimit limit;
+    final LogLocks log = new LogLocks(this);
 
     private final Coordinator coordinator;
     private final CoordinationSettings settings;
-    private final LockLimit limit;
-    private final Map<LockTable.Request, LockClaim> claims = new LinkedHashMap<>();
+
+    private final Map<LockTable.Request, Claim> claims = new LinkedHashMap<>();
     private final Set<Call> unsent = new LinkedHashSet<>();
 
     /** The claims whose release has failed, by key. */
-    private final Map<String, List<LockClaim>> unreleased = new LinkedHashMap<>();
+    private final Map<String, List<Claim>> unreleased = new LinkedHashMap<>();
 
     /** The tokens of the orphaned keys that were reported last. */
     private final Set<Long> reported = new LinkedHashSet<>();
 
     private @Nullable Attachment attachment;
+    private @Nullable EarlierHolders earlierHolders;
+
+    /** Null unless the node runs on a database with the ticket table. */
+    private @Nullable TicketLocks tickets;
+
     private long lastRequest;
     private int calls;
     private int held;
-    private boolean sweeping;
 
     /** One call of {@link #acquire}. */
     static final class Call {
         final long keepUntilMillis;
 
+        /** The thread that waits for this call, or null. */
+        final @Nullable WaitingThread thread;
+
         private final Attachment attachment;
-        private final Executor answers;
         private final String key;
-        private final Object owner;
         private final long deadlineNanos;
 
-        /** Until when the call waits for a session that is being opened, even if it does not wait for the lock. */
+        /** Until when the call waits for a session that is being opened or repeats a statement, even if it does not wait for the lock. */
         private long sessionDeadlineNanos;
 
         private final CompletableFuture<Optional<FencedLock>> result = new CompletableFuture<>();
-        private @Nullable LockClaim claim;
+        private @Nullable Claim claim;
+        private @Nullable LockProtocol protocol;
+
+        /** Whether a protocol that has been replaced has granted the key, and so has no earlier holder of it. */
+        private boolean hasPassedOver;
+
+        private @Nullable Throwable lastFailure;
         private boolean finished;
 
         Call(
                 Attachment attachment,
                 String key,
-                Object owner,
                 long timeoutNanos,
                 long keepUntilMillis,
-                Executor answers) {
-            this.owner = owner;
-            this.answers = answers;
+                @Nullable WaitingThread thread) {
+            this.thread = thread;
             long now = attachment.host.nanos();
             Duration opening = attachment.node.appendTimeout().plus(attachment.node.electionTimeout());
             this.attachment = attachment;
@@ -113,16 +121,19 @@ final class Locks implements FencedLocks, Orphans {
             return deadlineNanos - attachment.host.nanos();
         }
 
-        /** A request that is being withdrawn has found its key taken, and ignores further responses. */
-        private boolean isRetriedAfterFreeze() {
-            return attachment.isResuming() && (claim == null || !claim.isWithdrawing());
+        boolean mayRepeat() {
+            return attachment.host.nanos() < sessionDeadlineNanos;
+        }
+
+        private void answer(Runnable completion) {
+            Executor executor = thread == null ? attachment.pool() : Runnable::run;
+            executor.execute(completion);
         }
     }
 
     Locks(Coordinator coordinator, CoordinationSettings settings, LockLimit limit, Object monitor, Fences fences) {
         this.coordinator = coordinator;
-        this.slots = new SlotLocks(coordinator);
-        this.polling = new GrantPolling(slots);
+
         this.settings = settings;
         this.limit = limit;
         this.monitor = monitor;
@@ -178,39 +189,38 @@ final class Locks implements FencedLocks, Orphans {
 
     @Override
     public CompletableFuture<Optional<FencedLock>> acquire(String key, Duration timeout, Instant keepUntil) {
-        return acquire(key, timeout, keepUntil, false);
+        return acquire(key, timeout, keepUntil, null);
     }
 
     @Override
     public Optional<FencedLock> tryLock(String key, Duration timeout, Instant keepUntil) throws InterruptedException {
-        FencedLocks blocking = (sameKey, sameTimeout, sameTime) -> acquire(sameKey, sameTimeout, sameTime, true);
+        FencedLocks blocking = (_, _, _) -> {
+            WaitingThread thread = new WaitingThread();
+            return thread.workUntil(acquire(key, timeout, keepUntil, thread));
+        };
         return blocking.tryLock(key, timeout, keepUntil);
     }
 
-    /** @param blocking whether the caller only waits for the future, which can then be completed without another thread */
+    /** @param thread null unless the caller only waits for the future, which can then be completed without another thread */
     private CompletableFuture<Optional<FencedLock>> acquire(
-            String key, Duration timeout, Instant keepUntil, boolean blocking) {
+            String key, Duration timeout, Instant keepUntil, @Nullable WaitingThread thread) {
         if (key.isEmpty() || key.length() > settings.maxKeyLength()) {
             throw new IllegalArgumentException("The key of a lock must have 1 to " + settings.maxKeyLength()
                     + " characters, but has " + key.length());
         }
-        Object owner = fences.lockOwner();
-        boolean refused = blocking && ClusterWaits.isRefused();
+        boolean refused = thread != null && ClusterWaits.isRefused();
         synchronized (monitor) {
             Attachment current = attachment;
             if (current == null) {
                 return CompletableFuture.failedFuture(unavailable(key, "this node is not running", null));
             }
-            if (slots.lacksTable()) {
-                return CompletableFuture.failedFuture(unavailable(key, NO_TABLE, null));
-            }
+
             String exceeded = refused ? ClusterWaits.REASON : exceededLimit(current, key);
             if (exceeded != null) {
                 return CompletableFuture.failedFuture(new LockException(
                         LockException.Reason.LIMIT, "Lock '" + key + "' was refused: " + exceeded, null));
             }
-            Call call = new Call(
-                    current, key, owner, nanos(timeout), millis(keepUntil), blocking ? Runnable::run : current.pool());
+            Call call = new Call(current, key, nanos(timeout), millis(keepUntil), thread);
             calls++;
             limit.reserve(key);
             coordinator.activate();
@@ -225,87 +235,53 @@ final class Locks implements FencedLocks, Orphans {
         }
     }
 
-    /** Returns the state of a key in the log and in its slot, or null if it is free. */
-    @Nullable
-    LockEntry find(String key) {
-        return find(key, 0);
+    /** Returns the protocol that grants further locks, or null if this replica lacks its table. */
+    private @Nullable LockProtocol protocol() {
+        boolean usesTickets =
+                attachment != null && attachment.log.database() != null && table().level() >= Services.TICKETS_LEVEL;
+        return usesTickets ? tickets : log;
     }
 
-    /**
-     * If both have the key, either the log's holder waits for the slot, or the slot's request is about to give way. Only their own
-     * processes know which, so a token decides, or else their ages.
-     *
-     * @param token that of the acquisition to prefer, or 0
-     */
+    boolean lacksTable() {
+        return protocol() == null;
+    }
+
+    /** As {@link #protocol}, unless the log still has the key from before the cluster used tickets. */
     @Nullable
-    LockEntry find(String key, long token) {
-        LockEntry logged = table().find(key);
-        Slot slot = slots.find(key);
-        if (slot == null || !slots.hasHolder(slot) || (logged != null && outranks(logged, slot, token))) {
-            return logged;
+    LockProtocol protocolOf(String key) {
+        return table().hasEarlierLock(key) ? log : protocol();
+    }
+
+    /** Returns the protocols that may have locks, the current one last. */
+    List<LockProtocol> protocols() {
+        synchronized (monitor) {
+            return tickets == null || !tickets.hasBeenOpened() ? List.of(log) : List.of(log, tickets);
         }
-        int waiters = logged == null ? 0 : logged.waiters() + (logged.session() == 0 ? 0 : 1);
-        return new LockEntry(key, slot.session(), slot.token(), slot.sinceMillis(), 0, waiters, slot.revoked());
     }
 
-    private boolean outranks(LockEntry logged, Slot slot, long token) {
-        return logged.token() == token
-                || (slot.token() != token && isLogsHolder(logged, slot))
-                || (slot.token() != token
-                        && !isSlotsHolder(slot)
-                        && slot.sinceMillis() > logged.sinceMillis() + SIMULTANEOUS_MILLIS);
-    }
-
-    private boolean isLogsHolder(LockEntry logged, Slot slot) {
-        LockClaim own = claims.get(table().holder(logged.key()));
-        return logged.token() <= slot.token()
-                || table().assignment(logged.key()) == slot.claim()
-                || (own != null && own.isOpen());
-    }
-
-    private boolean isSlotsHolder(Slot slot) {
-        LockClaim own = claims.get(table().holder(slot.key()));
-        return slots.isHeldHere(slot) || (own != null && own.hasCaller());
-    }
-
-    /** Returns the slot of a key if the log has the key too, and this process cannot tell which of them has the holder. */
     @Nullable
-    Slot contestedSlot(String key) {
-        LockEntry logged = table().find(key);
-        Slot slot = slots.find(key);
-        return logged == null
-                        || slot == null
-                        || !slots.hasHolder(slot)
-                        || isLogsHolder(logged, slot)
-                        || isSlotsHolder(slot)
-                ? null
-                : slot;
+    TicketLocks tickets() {
+        return tickets;
     }
 
-    /** As {@link LockTable#page}, with the keys in slots. */
-    List<LockEntry> page(String prefix, String after, int size) {
-        return Stream.concat(
-                        table().page(prefix, after, size).stream().map(LockEntry::key),
-                        slots.held().map(Slot::key).filter(key -> key.startsWith(prefix) && key.compareTo(after) > 0))
-                .distinct()
-                .sorted()
-                .limit(size)
-                .map(key -> Objects.requireNonNull(find(key)))
-                .toList();
+    EarlierHolders earlierHolders() {
+        return Objects.requireNonNull(earlierHolders);
     }
 
-    int size() {
-        return table().size()
-                + (int) slots.held()
-                        .filter(slot -> !table().isTaken(slot.key()))
-                        .count();
+    @Nullable
+    SessionLease session() {
+        return coordinator.session();
+    }
+
+    Set<Long> openSessions() {
+        return coordinator.table().sessions().keySet();
     }
 
     private @Nullable String exceededLimit(Attachment current, String key) {
         if (calls >= settings.maxWaiters()) {
             return "this node has reached its limit of " + settings.maxWaiters() + " waiting requests";
         }
-        return slots.find(key) != null ? null : limit.refusal(table(), slots.size(), key, current.wallMillis());
+        return tickets != null && tickets.isHeldHere(key) ? null : limit.refusal(table(), key, current.wallMillis());
     }
 
     private void send(Call call) {
@@ -316,16 +292,27 @@ final class Locks implements FencedLocks, Orphans {
             return;
         }
         SessionLease session = coordinator.session();
-        if (session == null) {
+        LockProtocol protocol = call.hasPassedOver ? protocol() : protocolOf(call.key);
+        if (protocol == null) {
+            end(call, unavailable(call.key, NO_TABLE, null));
+        } else if (session == null || !protocol.prepare(session)) {
             unsent.add(call);
             coordinator.openSession();
-            return;
+        } else {
+            call.protocol = protocol;
+            call.claim = add(protocol.newClaim(session, newRequest(session), call.key));
+            call.claim.acquire(call);
         }
-        LockTable.Request request = newRequest(session);
-        LockClaim claim = new LockClaim(this, session, request, call.key, call.owner);
-        claims.put(request, claim);
-        call.claim = claim;
-        claim.acquire(call);
+    }
+
+    Claim add(Claim claim) {
+        claims.put(claim.request, claim);
+        return claim;
+    }
+
+    @Nullable
+    Claim claim(LockTable.Request request) {
+        return claims.get(request);
     }
 
     LockTable.Request newRequest(SessionLease session) {
@@ -350,33 +337,54 @@ final class Locks implements FencedLocks, Orphans {
         }
     }
 
-    /** Completes a call with a lock, or with null if the lock is taken. */
-    void finish(Call call, @Nullable LockClaim lock) {
+    /** Completes a call with a lock, or with null if the lock is taken. The grant of a protocol that has been replaced only ends the wait for its holders. */
+    void finish(Call call, @Nullable Claim lock) {
+        if (call.finished) {
+            return;
+        }
+        if (lock != null && !Objects.equals(call.protocol, protocol())) {
+            lock.abandon();
+            call.hasPassedOver = true;
+            call.claim = null;
+            unsent.remove(call);
+            send(call);
+            return;
+        }
         close(call);
         // If the caller has cancelled meanwhile, the withdrawal releases the lock.
-        call.answers.execute(() -> call.result.complete(Optional.ofNullable(lock)));
+        call.answer(() -> call.result.complete(Optional.ofNullable(lock)));
+    }
+
+    /** Sends a call again with the next tick. Even one that does not wait for the lock outlasts a short outage. */
+    void repeat(Call call, Throwable failure) {
+        call.lastFailure = failure;
+        unsent.add(call);
     }
 
     /** Sends a call again with the next tick, unless its time is up or the log cannot take it. */
     void retry(Call call, Throwable failure) {
         AppendException.Outcome outcome = failure instanceof AppendException append ? append.outcome() : null;
         if (outcome == AppendException.Outcome.OVERLOADED || outcome == AppendException.Outcome.TOO_LARGE) {
-            fail(
+            end(
                     call,
                     new LockException(
                             LockException.Reason.LIMIT,
                             "Lock '" + call.key + "' was refused: " + failure.getMessage(),
                             failure));
-        } else if (call.remainingNanos() > 0 || call.isRetriedAfterFreeze()) {
+        } else if (call.remainingNanos() > 0 || call.attachment.isResuming()) {
             unsent.add(call);
         } else {
-            fail(call, unavailable(call.key, String.valueOf(failure.getMessage()), failure));
+            fail(call, failure);
         }
     }
 
-    private void fail(Call call, LockException failure) {
+    void fail(Call call, Throwable failure) {
+        end(call, unavailable(call.key, String.valueOf(failure.getMessage()), failure));
+    }
+
+    private void end(Call call, LockException failure) {
         withdraw(call);
-        call.answers.execute(() -> call.result.completeExceptionally(failure));
+        call.answer(() -> call.result.completeExceptionally(failure));
     }
 
     private static LockException unavailable(String key, String reason, @Nullable Throwable cause) {
@@ -386,14 +394,11 @@ final class Locks implements FencedLocks, Orphans {
 
     @Override
     public boolean isOrphaned(String key) {
-        synchronized (monitor) {
-            return table().findOrphan(key) != null;
-        }
+        return protocols().stream().anyMatch(protocol -> protocol.isOrphaned(key));
     }
 
     /** Explains once why a request does not get a key that a failed process has left. */
-    void reportIfOrphaned(String key) {
-        LockEntry lock = table().findOrphan(key);
+    void reportOrphan(@Nullable LockEntry lock) {
         if (lock != null && reported.add(lock.token())) {
             if (reported.size() > MAX_REPORTED) {
                 reported.remove(reported.iterator().next());
@@ -401,20 +406,20 @@ final class Locks implements FencedLocks, Orphans {
             LOG.warn(
                     "Lock {} with token {} stays taken until {}, because its holder's session ended without a release."
                             + " To free it earlier, use the endpoint action release-lock",
-                    quoted(key),
+                    quoted(lock.key()),
                     lock.token(),
                     Instant.ofEpochMilli(lock.keepUntilMillis()));
         }
     }
 
-    void releaseLater(LockClaim claim) {
+    void releaseLater(Claim claim) {
         unreleased.computeIfAbsent(claim.key(), key -> new ArrayList<>()).add(claim);
     }
 
     private void repeatReleases(String key) {
-        List<LockClaim> failed = unreleased.remove(key);
+        List<Claim> failed = unreleased.remove(key);
         if (failed != null) {
-            failed.forEach(LockClaim::sendRelease);
+            failed.forEach(Claim::sendRelease);
         }
     }
 
@@ -422,38 +427,28 @@ final class Locks implements FencedLocks, Orphans {
         claims.remove(request);
     }
 
-    /** Acts on a change in the table. A lock that was granted to a request without a caller is released. */
-    void changed(String key, LockTable.Request request) {
-        polling.changed(key);
-        slots.changed(key);
-        limit.warnIfFarExceeded(table());
-        SessionLease session = coordinator.session();
-        if (session == null || session.id() != request.session()) {
-            return;
-        }
-        LockClaim claim = claims.get(request);
-        if (claim != null) {
-            claim.reconcile();
-        } else if (table().token(key, request) != 0) {
-            tokens.drew(request, table().token(key, request));
-            LockClaim unwanted = new LockClaim(this, session, request, key, this);
-            claims.put(request, unwanted);
-            unwanted.releaseUnwanted();
-        }
-    }
-
     void allChanged() {
         SessionLease session = coordinator.session();
         if (session != null) {
-            List.copyOf(claims.values()).forEach(LockClaim::reconcile);
-            table().heldBy(session.id()).forEach((request, key) -> changed(key, request));
+            List.copyOf(claims.values()).forEach(Claim::reconcile);
+            table().heldBy(session.id()).forEach((request, key) -> log.changed(key, request));
         }
     }
 
     void attach(Attachment started) {
+        LockDatabase database = started.log.database();
+        TicketTable table = database == null ? null : database.tickets();
         attachment = started;
-        slots.attach(started);
-        sweeping = false;
+        earlierHolders = new EarlierHolders(this, started);
+        tickets = database == null || table == null
+                ? null
+                : new TicketLocks(this, new TicketStatements(started, database, table));
+        log.attached();
+    }
+
+    /** Records why the calls that wait could not be sent. */
+    void explainUnsent(Throwable failure) {
+        unsent.forEach(call -> call.lastFailure = failure);
     }
 
     /** The waiting calls now end with their own timeouts. A later call gets an attempt of its own. */
@@ -465,11 +460,16 @@ final class Locks implements FencedLocks, Orphans {
         List<Call> due = List.copyOf(unsent);
         unsent.clear();
         for (Call call : due) {
-            if (call.attachment.host.nanos() < call.sessionDeadlineNanos) {
+            if (call.mayRepeat()) {
                 send(call);
             } else {
-                String reason = Objects.requireNonNullElse(coordinator.problem(), "the log did not respond in time");
-                fail(call, unavailable(call.key, reason, null));
+                String reason = call.lastFailure != null ? call.lastFailure.getMessage() : coordinator.problem();
+                end(
+                        call,
+                        unavailable(
+                                call.key,
+                                Objects.requireNonNullElse(reason, "the log did not respond in time"),
+                                call.lastFailure));
             }
         }
     }
@@ -477,19 +477,12 @@ final class Locks implements FencedLocks, Orphans {
     void tick(Attachment current) {
         sendUnsent();
         unreleased.keySet().stream().limit(RELEASES_PER_TICK).toList().forEach(this::repeatReleases);
-        orphans.tick(current, table());
-        slots.tick(current);
-        long now = current.wallMillis();
-        if (!sweeping && coordinator.session() != null && table().needsSweep(now)) {
-            sweeping = true;
-            current.append(new SessionCommand.Sweep(now), failure -> sweeping = false);
-        }
+        protocols().forEach(protocol -> protocol.tick(current));
     }
 
     /** Held locks are lost, and waiting calls queue again under the next session. */
     void sessionEnded() {
-        slots.sessionEnded();
-        for (LockClaim claim : List.copyOf(claims.values())) {
+        for (Claim claim : List.copyOf(claims.values())) {
             Call call = claim.sessionEnded();
             if (call != null) {
                 call.claim = null;
@@ -497,19 +490,20 @@ final class Locks implements FencedLocks, Orphans {
             }
         }
         unreleased.clear();
-        polling.sessionEnded();
+        log.polling.sessionEnded();
     }
 
     /** Returns the commands that remove every claim from the table that is not a held lock. */
     List<SessionCommand> withdrawals() {
         return claims.values().stream()
-                .map(LockClaim::withdrawal)
+                .map(Claim::withdrawal)
                 .filter(Objects::nonNull)
                 .toList();
     }
 
     void detach() {
         attachment = null;
-        List.copyOf(unsent).forEach(call -> fail(call, unavailable(call.key, "this node was stopped", null)));
+        tickets = null;
+        List.copyOf(unsent).forEach(call -> end(call, unavailable(call.key, "this node was stopped", null)));
     }
 }

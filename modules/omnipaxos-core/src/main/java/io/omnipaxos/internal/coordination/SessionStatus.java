@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of this process, and the locks of the cluster.
+ * The session of this process.
  *
  * @param session the id of this process's session, or 0 if it has none
  * @param leaseRemaining how long the session lasts without a renewal, or zero
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param namesHeld the names that this process holds
  * @param locksHeld the locks that this process holds
  * @param locksWaiting the unfinished lock requests of this process
- * @param clusterLocks the keys that are taken in the cluster
+ *
  * @param problem why this process needs a session and has none, or why it refuses all locks; otherwise null
  */
 public record SessionStatus(
@@ -24,5 +24,5 @@ public record SessionStatus(
         int namesHeld,
         int locksHeld,
         int locksWaiting,
-        int clusterLocks,
+
         @Nullable String problem) {}

@@ -1,5 +1,7 @@
 package io.omnipaxos.internal.database;
 
+import java.util.Map;
+
 /** The place after one row of the log, with everything needed to continue reading there. Immutable. */
 public final class Checkpoint {
 
@@ -23,8 +25,9 @@ public final class Checkpoint {
         this.sessions = sessions;
     }
 
+    /** @param index above 0 for a restored backup, which counts as a recovery */
     static Checkpoint first(long identity, long index) {
-        return new Checkpoint(0, identity, 1, index, Sessions.NONE);
+        return new Checkpoint(0, identity, 1, index, new Sessions(Map.of(), Map.of(), index));
     }
 
     /** Returns the index of the last entry. */

@@ -3,14 +3,14 @@ package io.omnipaxos.internal.database;
 import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.admission.LeaseClock;
+import io.omnipaxos.internal.apply.Services;
 import io.omnipaxos.internal.database.LogTables.ClusterRow;
 import io.omnipaxos.internal.database.LogTables.LogRow;
 import io.omnipaxos.internal.database.LogTables.Poll;
 import io.omnipaxos.internal.database.LogTables.SessionRow;
 import io.omnipaxos.internal.database.LogTables.SnapshotKey;
 import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.slots.SlotTable;
-import io.omnipaxos.internal.slots.Slots;
+import io.omnipaxos.internal.slots.SlotViews;
 import io.omnipaxos.lease.LeaseTerms;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.LogEntry;
@@ -20,10 +20,10 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -105,10 +105,12 @@ public final class DatabaseReplica {
     private final Outbox outbox = new Outbox();
     private final AtomicReference<@Nullable StoredSnapshot> failedLoad = new AtomicReference<>();
 
+    private final SlotViews<Poll> slots;
+    private final AtomicLong highestToken = new AtomicLong();
+    private volatile boolean lossReported;
     private volatile boolean candidate;
     private volatile Release release = new Release(0, 0);
 
-    private @Nullable SlotExchange slots;
     private @Nullable LogCursor cursor;
     private long highestIndex;
 
@@ -123,9 +125,6 @@ public final class DatabaseReplica {
 
     /** Until when the cursor is assumed to be at the end of the log. A wrong assumption only costs a statement. */
     private long currentUntilNanos = Long.MIN_VALUE;
-
-    /** When the next poll with sessions is due, if the last one found nothing new. */
-    private long quietUntilNanos = Long.MIN_VALUE;
 
     private long vacantSinceNanos = Long.MAX_VALUE;
     private boolean renewEarly;
@@ -160,6 +159,12 @@ public final class DatabaseReplica {
         /** Answers {@link #requestReadIndex}: no write that was acknowledged before this step has a higher index. */
         default void readIndex(long index) {}
 
+        /** Runs a task on the applying thread, once the rows so far are applied and before any later one. */
+        void whenApplied(Runnable task);
+
+        /** Returns whether the end of a session of names and locks is applied. */
+        boolean isClosed(long session);
+
         /** Returns whether an empty cluster may be created if the database has none. */
         boolean mayCreateCluster();
 
@@ -192,6 +197,7 @@ public final class DatabaseReplica {
         this.startedNanos = clock.nanos();
         this.startedMicros = TimeUnit.MILLISECONDS.toMicros(clock.now().wallMillis());
         this.session = new OwnSession(tables, clock, terms, ids);
+        this.slots = new SlotViews<>(tables.slots());
     }
 
     /** Returns the time between two steps of an idle replica. */
@@ -199,18 +205,19 @@ public final class DatabaseReplica {
         return pollNanos;
     }
 
-    /**
-     * Makes the steps write and read lock slots. Called before the first step.
-     *
-     * @param enabled whether the cluster uses them; thread-safe
-     * @param afterApplying runs a task on the applying thread, once the rows so far are applied and before any later one
-     * @param wake requests a step; thread-safe
-     * @return null if the tables have no slots
-     */
-    public @Nullable Slots useSlots(BooleanSupplier enabled, Executor afterApplying, Runnable wake) {
-        SlotTable<Poll> table = tables.slots();
-        slots = table == null ? null : new SlotExchange(table, enabled, afterApplying, wake, clock::nanos, leaseNanos);
-        return slots;
+    /** Makes the next step read the slots. Thread-safe. */
+    public CompletableFuture<SlotViews.View> viewSlots() {
+        return slots.request();
+    }
+
+    /** Notes a token that the index must exceed if the database loses commits. Thread-safe. */
+    public void noteToken(long token) {
+        highestToken.accumulateAndGet(token, Math::max);
+    }
+
+    /** Makes the next step continue as after lost entries. Thread-safe. */
+    public void reportLoss() {
+        lossReported = true;
     }
 
     /** Queues a command. Thread-safe. */
@@ -283,9 +290,7 @@ public final class DatabaseReplica {
         } catch (DatabaseException failure) {
             watch.statementFailed();
             session.statementFailed();
-            if (slots != null) {
-                slots.statementFailed();
-            }
+
             throw failure;
         }
     }
@@ -293,48 +298,30 @@ public final class DatabaseReplica {
     private long sendStatements() {
         long started = clock.nanos();
         long writeDelay = pacing.delay(started, outbox.size());
-        if (slots != null && slots.hasLoss()) {
+        if (lossReported) {
             cursor = null;
             lost();
         }
-        renewEarly |= slots != null && slots.beginStep();
-        boolean isDue = renewEarly || readRequested || session.isDue() || hasSlotChanges();
+
+        boolean isDue = renewEarly || readRequested || session.isDue();
         if (writeDelay > 0 && !outbox.isEmpty() && !isDue) {
             return writeDelay;
         }
         boolean current = started < currentUntilNanos;
         currentUntilNanos = Long.MIN_VALUE;
-        long quietUntil = quietUntilNanos;
-        quietUntilNanos = Long.MIN_VALUE;
+
         LogCursor former = cursor;
         LogCursor log = former == null ? load(cluster()) : reloadIfFailed(former);
         boolean mayWrite = current && log == former && writeDelay == 0;
         boolean early = renewEarly;
         boolean renews = early || session.isDue() || (readRequested && (!mayWrite || outbox.isEmpty()));
-        if (slots != null) {
-            slots.deferWrites();
-        }
+        tables.deferWrites();
         if (renews) {
             renewEarly = false;
-            if (slots != null && slots.takeAnnouncement()) {
-                session.announceWithNextRenewal();
-            }
+
             session.renew(pacing.isStarving());
         }
         LogRow written = mayWrite ? write(log.at()) : null;
-        if (slots != null) {
-            slots.write();
-            if (started < quietUntil
-                    && mayWrite
-                    && !renews
-                    && written == null
-                    && !readRequested
-                    && readSlotsBack(slots, log)) {
-                quietUntilNanos = quietUntil;
-                currentUntilNanos = quietUntil + pollNanos;
-                return renewEarly || hasSlotChanges() ? 0 : Math.max(0, quietUntil - clock.nanos());
-            }
-        }
         boolean hasRoom = listener.hasRoom() && log.at().next - log.confirmed().next < MAX_UNCONFIRMED_BYTES;
         long end = log.at().next + (hasRoom ? window.bytes() : 0);
         Poll poll = poll(log.at(), end);
@@ -367,9 +354,10 @@ public final class DatabaseReplica {
                 && !leadership.equals(log.at().sessions.leadership())) {
             tables.requestPolls();
         }
-        if (slots != null && atEnd && !needsRecovery(log.at())) {
-            slots.observe(poll.sessions());
-            renewEarly |= slots.report(log, confirmed);
+        if (slots.hasView() && atEnd && !needsRecovery(log.at())) {
+            boolean hasSlotTakers = log.at().sessions.open().values().stream()
+                    .anyMatch(open -> open.participant().supportedLevel() == Services.LOCK_SLOTS_LEVEL);
+            listener.whenApplied(slots.deliver(log.unconfirmedCommands(), hasSlotTakers, listener::isClosed));
         }
         // Confirming every poll at once would never pause while others write. What a confirming poll finds can wait.
         boolean urgent = !(early || appended) || (confirmed && (answersRead || !wasAtEnd || !atEnd));
@@ -377,35 +365,13 @@ public final class DatabaseReplica {
         if (watch.expire(tables) || renewEarly) {
             return 0;
         }
-        if (atEnd && poll.rows().isEmpty() && !needsConfirmation(log) && !needsRecovery(log.at())) {
-            quietUntilNanos = clock.nanos() + pollNanos;
-        }
-        if (hasSlotChanges()) {
-            return 0;
-        }
         return atEnd ? delay(log.at()) : hasRoom ? 0 : pollNanos / 10;
-    }
-
-    /** Leaves out the sessions, so that the cost of a lock does not grow with the replicas. Returns false if the log has changed. */
-    private boolean readSlotsBack(SlotExchange exchange, LogCursor log) {
-        if (!exchange.hasSent()) {
-            return false;
-        }
-        Poll poll = exchange.poll(tables, log.at().anchor, log.at().next + 1, true);
-        boolean unchanged =
-                log.check(poll) == LogCursor.Continuity.INTACT && poll.rows().isEmpty();
-        renewEarly |= unchanged && exchange.report(log, false);
-        return unchanged;
-    }
-
-    private boolean hasSlotChanges() {
-        return slots != null && slots.hasChanges();
     }
 
     private Poll poll(Checkpoint after, long end) {
         long started = clock.nanos();
         try {
-            Poll poll = slots == null ? tables.poll(after.anchor, end) : slots.poll(tables, after.anchor, end, false);
+            Poll poll = slots.poll(after.anchor, end, () -> tables.poll(after.anchor, end));
             if (poll.rows().values().stream().anyMatch(row -> row.position() + row.content().length >= end)) {
                 window.filled(clock.nanos() - started);
             }
@@ -539,11 +505,9 @@ public final class DatabaseReplica {
 
     private void lost() {
         long readIndex = highestIndex;
-        if (slots != null) {
-            // The tokens of locks run ahead of the index.
-            highestIndex = Math.max(highestIndex, slots.highestToken());
-            slots.reset();
-        }
+        // The tokens of locks run ahead of the index.
+        highestIndex = Math.max(highestIndex, highestToken.get());
+        lossReported = false;
         lostIndex = highestIndex;
         logStart = 0;
         session.abandon();
@@ -615,7 +579,7 @@ public final class DatabaseReplica {
             changes.add(new Change.Recover(startedMicros));
         }
         Change.Open own = new Change.Open(session.id(), candidate, self, profiles.own(sessions, session.id()));
-        if (!own.equals(sessions.open().get(own.session())) || (slots != null && slots.needsLogRow(at))) {
+        if (!own.equals(sessions.open().get(own.session()))) {
             changes.add(own);
         }
         Sessions.Assignment leadership = sessions.leadership();

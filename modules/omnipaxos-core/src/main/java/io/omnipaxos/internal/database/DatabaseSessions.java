@@ -2,14 +2,13 @@ package io.omnipaxos.internal.database;
 
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.apply.Session;
+import io.omnipaxos.internal.runtime.LockDatabase;
 import io.omnipaxos.internal.runtime.NodeRuntime;
 import io.omnipaxos.internal.runtime.NodeSessions;
-import io.omnipaxos.internal.slots.Slots;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sessions in database mode. A session belongs to the row that its replica renews anyway, and shares that row's lease. Any
@@ -20,11 +19,11 @@ final class DatabaseSessions extends NodeSessions {
     private final Duration duration;
     private final Supplier<ClusterView> cluster;
     private final LongConsumer poll;
-    private final @Nullable Slots slots;
+    private final LockDatabase database;
 
-    DatabaseSessions(NodeRuntime runtime, Supplier<ClusterView> cluster, LongConsumer poll, @Nullable Slots slots) {
+    DatabaseSessions(NodeRuntime runtime, Supplier<ClusterView> cluster, LongConsumer poll, LockDatabase database) {
         super(runtime);
-        this.slots = slots;
+        this.database = database;
         this.poll = poll;
         this.duration = runtime.node().settings().leaseDuration();
         this.cluster = cluster;
@@ -52,8 +51,12 @@ final class DatabaseSessions extends NodeSessions {
     }
 
     @Override
-    public @Nullable Slots slots() {
-        return slots;
+    public LockDatabase database() {
+        return database;
+    }
+
+    boolean isOpen(long session) {
+        return expiry.openSessions().containsKey(session);
     }
 
     @Override

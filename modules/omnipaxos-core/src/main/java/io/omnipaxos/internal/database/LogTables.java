@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.database;
 
 import io.omnipaxos.internal.slots.SlotTable;
+import io.omnipaxos.internal.tickets.TicketTable;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -60,10 +61,21 @@ public interface LogTables extends AutoCloseable {
     /** Deletes the snapshots before the log start. */
     void deleteCompactedSnapshots();
 
-    /** Returns the lock slots, or null if their table cannot be used. Always returns the same. */
+    /** Returns the lock slots of earlier releases, or null if their table cannot be used. Always returns the same. */
     default @Nullable SlotTable<Poll> slots() {
         return null;
     }
+
+    /** Returns the tickets, or null if their table cannot be used. Always returns the same. */
+    default @Nullable TicketTable tickets() {
+        return null;
+    }
+
+    /**
+     * Until the next poll, lets a renewal or a log row share a round trip with the statement that follows it. Each still commits by itself
+     * and in order, but has succeeded only once that poll has.
+     */
+    default void deferWrites() {}
 
     /** Asks the replicas to poll now, where the database can tell them. The request may be lost, and its failure is ignored. */
     default void requestPolls() {}

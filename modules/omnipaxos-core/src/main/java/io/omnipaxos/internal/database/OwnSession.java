@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** The session of this process. Its lease covers every name that is assigned to it. */
 final class OwnSession {
 
-    /** The counter begins here, and rises by this much to {@linkplain SlotScans announce taken slots}. */
-    static final long ANNOUNCEMENT = 1L << 32;
-
     private static final int RENEWALS_PER_LEASE = 4;
 
     private final LogTables tables;
@@ -24,7 +21,9 @@ final class OwnSession {
     private final LongSupplier ids;
 
     private long id;
-    private long counter = ANNOUNCEMENT;
+    /** Begins where releases up to 0.10.0 begin it, which would otherwise scan their lock slots. */
+    private long counter = 1L << 32;
+
     private long openedNanos;
 
     /** When the latest renewal was sent. Null if it failed, because it may then be visible without being durable. */
@@ -68,10 +67,6 @@ final class OwnSession {
             tables.renewSession(id, counter);
         }
         sentAt = now;
-    }
-
-    void announceWithNextRenewal() {
-        counter += ANNOUNCEMENT;
     }
 
     /** The failure may be that of a deferred renewal. */

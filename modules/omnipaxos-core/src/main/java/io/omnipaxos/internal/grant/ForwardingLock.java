@@ -22,21 +22,6 @@ public abstract class ForwardingLock implements GrantedLock {
     }
 
     @Override
-    public long grantToken() {
-        return GrantedLock.tokenOf(lock);
-    }
-
-    @Override
-    public CompletableFuture<?> prepareToken() {
-        return lock instanceof GrantedLock granted ? granted.prepareToken() : CompletableFuture.completedFuture(true);
-    }
-
-    @Override
-    public boolean wasTokenRead() {
-        return lock instanceof GrantedLock granted && granted.wasTokenRead();
-    }
-
-    @Override
     public void workCancelled() {
         if (lock instanceof GrantedLock granted) {
             granted.workCancelled();

@@ -3,7 +3,6 @@ package io.omnipaxos.internal.runtime;
 import io.omnipaxos.effect.Lease;
 import io.omnipaxos.internal.apply.Session;
 import io.omnipaxos.internal.directory.NodeDirectory;
-import io.omnipaxos.internal.slots.Slots;
 import io.omnipaxos.internal.tenure.Eligibility;
 import io.omnipaxos.node.Committed;
 import io.omnipaxos.node.NodeObserver;
@@ -75,8 +74,8 @@ public interface SessionLog {
     /** Asks a {@linkplain #isPolled polled} log to look for new commands now, unless it has done so within this time. */
     default void poll(long maxAgeNanos) {}
 
-    /** Returns the slots in which this log's processes can hold locks without a command, or null. */
-    default @Nullable Slots slots() {
+    /** Returns what a log in a database offers to locks, or null for another log. */
+    default @Nullable LockDatabase database() {
         return null;
     }
 

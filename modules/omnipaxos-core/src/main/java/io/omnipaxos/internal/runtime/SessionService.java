@@ -16,8 +16,8 @@ public interface SessionService extends Service {
     @Override
     SessionState start();
 
-    /** Called before a node starts, with whether its log will have {@linkplain SessionLog#slots slots}. */
-    default void setLockSlots(boolean available) {}
+    /** Called before a node starts, with whether its log will have {@linkplain LockDatabase#tickets tickets}. */
+    default void setTickets(boolean available) {}
 
     /** Called when the log has started. */
     void attach(SessionLog log, NodeSettings settings, NodeEnvironment environment);

@@ -1,6 +1,6 @@
 /**
- * The slots in which database mode grants uncontended locks, between the log that writes them and the locks that use them. The
- * README of this module has the safety argument, whose rules the code cites.
+ * The slots in which releases 0.5.0 to 0.10.0 hold locks. This release takes none. It waits for their holders until the cluster uses
+ * tickets.
  */
 @NullMarked
 package io.omnipaxos.internal.slots;

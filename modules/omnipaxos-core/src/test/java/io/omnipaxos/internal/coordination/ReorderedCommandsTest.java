@@ -127,6 +127,6 @@ class ReorderedCommandsTest {
         assertThat(appends).hasSize(1);
         apply(appends.take());
 
-        assertThat(coordinator.status().clusterLocks()).isZero();
+        assertThat(coordinator.countLocks()).isZero();
     }
 }

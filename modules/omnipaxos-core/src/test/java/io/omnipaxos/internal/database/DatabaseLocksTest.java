@@ -10,6 +10,7 @@ import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.database.SimulatedCluster.Instance;
 import io.omnipaxos.lock.FencedLock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -117,9 +118,9 @@ class DatabaseLocksTest {
         granted(request(0, "key"));
         Future<?> unused = request(1, "key");
 
-        assertThat(statementsDuring(10 * SECOND, 1)).isLessThan(100);
+        assertThat(statementsDuring(10 * SECOND, 1)).isLessThan(limit(100, 170));
         cluster.time.pass(10 * SECOND);
-        assertThat(statementsDuring(10 * SECOND, 1)).isLessThanOrEqualTo(IDLE_STATEMENTS_IN_TEN_SECONDS + 5);
+        assertThat(statementsDuring(10 * SECOND, 1)).isLessThanOrEqualTo(IDLE_STATEMENTS_IN_TEN_SECONDS + limit(5, 20));
     }
 
     @Test
@@ -129,7 +130,7 @@ class DatabaseLocksTest {
         List<CompletableFuture<Optional<FencedLock>>> queue =
                 List.of(request(1, "key"), request(2, "key"), request(3, "key"));
 
-        assertThat(statementsDuring(20 * MILLISECOND, 3)).isLessThanOrEqualTo(2);
+        assertThat(statementsDuring(20 * MILLISECOND, 3)).isLessThanOrEqualTo(limit(2, 10));
         for (CompletableFuture<Optional<FencedLock>> next : queue) {
             cluster.time.pass(20 * MILLISECOND);
             Future<?> unused = held.release();
@@ -152,7 +153,7 @@ class DatabaseLocksTest {
         cluster.time.pass(5 * MILLISECOND);
 
         assertThat(granted(last).isHeld()).isTrue();
-        assertThat(statements).isLessThan(40);
+        assertThat(statements).isLessThan(limit(40, 50));
     }
 
     @Test
@@ -168,7 +169,7 @@ class DatabaseLocksTest {
             requests.add(request(turn % 10, "key"));
         }
 
-        assertThat(statements).isLessThan(55);
+        assertThat(statements).isLessThan(limit(55, 130));
     }
 
     @Test
@@ -181,7 +182,8 @@ class DatabaseLocksTest {
         cluster.time.pass(10 * MILLISECOND);
         granted(successor);
 
-        assertThat(statementsDuring(10 * SECOND, 1, 2)).isLessThanOrEqualTo(2 * IDLE_STATEMENTS_IN_TEN_SECONDS);
+        assertThat(statementsDuring(10 * SECOND, 1, 2))
+                .isLessThanOrEqualTo(2 * IDLE_STATEMENTS_IN_TEN_SECONDS + limit(0, 15));
     }
 
     @Test
@@ -190,7 +192,7 @@ class DatabaseLocksTest {
         FencedLock held = granted(request(0, "key"));
         CompletableFuture<Optional<FencedLock>> other = request(1, "key");
         CompletableFuture<Optional<FencedLock>> own = request(0, "key");
-        assertThat(statementsDuring(10 * SECOND, 0)).isLessThanOrEqualTo(IDLE_STATEMENTS_IN_TEN_SECONDS);
+        assertThat(statementsDuring(10 * SECOND, 0)).isLessThanOrEqualTo(IDLE_STATEMENTS_IN_TEN_SECONDS + limit(0, 6));
 
         Future<?> unused = held.release();
         cluster.time.pass(SECOND / 2);
@@ -224,7 +226,7 @@ class DatabaseLocksTest {
         }
         cluster.time.pass(20 * SECOND);
 
-        assertThat(statementsDuring(10 * SECOND, 1)).isLessThanOrEqualTo(IDLE_STATEMENTS_IN_TEN_SECONDS);
+        assertThat(statementsDuring(10 * SECOND, 1)).isLessThanOrEqualTo(IDLE_STATEMENTS_IN_TEN_SECONDS + limit(0, 20));
     }
 
     @Test
@@ -251,6 +253,11 @@ class DatabaseLocksTest {
         assertThat(granted(next).isHeld()).isTrue();
     }
 
+    /** A wait for a ticket has queries of its own, and begins with quicker ones. A log row and a check follow its grant. */
+    private long limit(long inLog, long withTickets) {
+        return cluster.hasTicketTable ? withTickets : inLog;
+    }
+
     /** Starts replicas, each with an open session. */
     void start(int replicas) {
         cluster.services = replica -> {
@@ -269,6 +276,19 @@ class DatabaseLocksTest {
                 coordinators.get(replica).locks().acquire(key, Duration.ofHours(1));
         cluster.time.pass(0);
         return result;
+    }
+
+    CompletableFuture<Optional<FencedLock>> acquire(int replica, String key, Duration timeout, Instant keepUntil) {
+        return coordinators.get(replica).locks().acquire(key, timeout, keepUntil);
+    }
+
+    Instant inSeconds(long seconds) {
+        return Instant.EPOCH.plusNanos(cluster.time.now()).plusSeconds(seconds);
+    }
+
+    void release(FencedLock lock) {
+        var _ = lock.release();
+        cluster.time.pass(0);
     }
 
     static FencedLock granted(CompletableFuture<Optional<FencedLock>> request) {

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Twenty seconds of locks on a database with lock slots. A quarter of the seeds have no faults, and check fairness too. The others
- * have failing statements, pauses, crashes and outages, and some a synchronous failover or lost commits. In a third, holders read their tokens. A third begin below the
- * feature level of slots, and switch. Some end with a long series of locks, a loss of slots alone, or the restore of a backup.
+ * Twenty seconds of locks on a database with tickets. A quarter of the seeds have no faults, and check fairness too. The others have failing
+ * statements, pauses, crashes and outages, and some a synchronous failover or lost commits. A third begin without the ticket table, and
+ * switch. Some end with the deletion of leftovers, a loss of tickets alone, or the restore of a backup.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class LockSimulation {
@@ -39,7 +39,7 @@ public final class LockSimulation {
     private LockSimulation(long seed) {
         cluster = new SimulatedCluster(seed);
         workload = new LockWorkload(cluster);
-        workload.tokenReaders = (int) (seed % 3 == 2 ? 1 + seed / 3 % 6 : 0);
+
         cluster.notifies = seed % 2 == 0;
         random = cluster.random;
         keys = LockWorkload.KEYS.subList(0, random.nextInt(1, LockWorkload.KEYS.size() + 1));
@@ -105,13 +105,12 @@ public final class LockSimulation {
             cluster.time.after(random.nextLong(DURATION / 2), this::failOver);
         }
         cluster.time.after(DURATION, this::endFaults);
-        // A failed statement can take a slot eight seconds later.
-        // If its session has ended by then, only the next scan finds that slot.
+        // A failed statement can take effect eight seconds later.
         cluster.time.pass(DURATION + (workload.calm ? 3 : 8) * SECOND);
         if (settle() && cluster.guaranteed) {
             switch (random.nextInt(12)) {
-                case 0 -> checkLongSeries();
-                case 1, 2 -> checkLostSlots();
+                case 0 -> checkLeftovers();
+                case 1, 2 -> checkLostTickets();
                 case 3 -> checkRestore();
                 default -> {}
             }
@@ -130,7 +129,7 @@ public final class LockSimulation {
                 cluster.replicas.remove(older);
             }
         }
-        cluster.hasLockTable = true;
+        cluster.hasTicketTable = true;
         for (int left = random.nextInt(1, 5); left > 0; left--) {
             start();
         }
@@ -161,12 +160,7 @@ public final class LockSimulation {
         long longest = random.nextInt(30) == 0 ? 8 * SECOND : span;
         workload.processes.get(replica).after(0, () -> {
             if (cluster.time.now() < DURATION + 5 * SECOND) {
-                // The log grants a key whose token was read before, so draws need further keys.
-                boolean isRare = workload.tokenReaders != 0 && random.nextInt(3) > 0;
-                String key = isRare
-                        ? Character.toString('m' + (int) (cluster.time.now() / (4 * SECOND)) * 2 + random.nextInt(2))
-                        : anyKey();
-                workload.use(replica, key, longest, keeps);
+                workload.use(replica, anyKey(), longest, keeps);
             }
         });
     }
@@ -185,9 +179,9 @@ public final class LockSimulation {
             case 11 -> replica.computer.pause(random.nextLong(8 * SECOND));
             case 12 -> replica.computer.pause(random.nextLong(SECOND));
             case 13 -> {
-                cluster.hasLockTable = random.nextInt(3) > 0;
+                cluster.hasTicketTable = random.nextInt(3) > 0;
                 start();
-                cluster.hasLockTable = true;
+                cluster.hasTicketTable = true;
             }
             default -> replica.append();
         }
@@ -261,16 +255,13 @@ public final class LockSimulation {
         return cluster.replicas.get(cluster.replicas.size() - 1);
     }
 
-    /** A slot runs through more tokens than the log leaves to it. */
-    private void checkLongSeries() {
-        for (int left = random.nextInt(90, 130); left > 0; left--) {
-            lockOnce(newest(), "a", 0, 2 * SECOND);
-        }
-        lockOnce(newest(), "a", cluster.time.now() / SECOND * SECOND + SECOND, 2 * SECOND);
+    private void checkLeftovers() {
+        cluster.time.pass(70 * SECOND);
+        require(cluster.tables.tickets.all().isEmpty(), "rows are left: " + cluster.tables.tickets.all());
     }
 
     /** The database loses the latest locks of a replica, and nothing of the log. */
-    private void checkLostSlots() {
+    private void checkLostTickets() {
         Instance replica = newest();
         MemoryTables earlier = cluster.tables.copy();
         for (int left = random.nextInt(2, 5); left > 0; left--) {
@@ -297,7 +288,7 @@ public final class LockSimulation {
         await(workload.acquire(newest(), anyKey(), 0, 0).result);
         List.copyOf(cluster.replicas).forEach(Instance::kill);
         cluster.time.pass(10 * SECOND);
-        cluster.tables = random.nextBoolean() ? new MemoryTables() : cluster.tables.onlySlots();
+        cluster.tables = random.nextBoolean() ? new MemoryTables() : cluster.tables.onlyTickets();
         cluster.bootstrap = new BootstrapSettings(true, 10, () -> new ByteArrayInputStream(file), null, 0, true);
         workload.calm = false;
         settle();

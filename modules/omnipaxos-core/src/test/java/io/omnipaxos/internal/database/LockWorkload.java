@@ -8,12 +8,9 @@ import io.omnipaxos.internal.coordination.CoordinationSettings;
 import io.omnipaxos.internal.coordination.Coordinator;
 import io.omnipaxos.internal.coordination.LockRelease;
 import io.omnipaxos.internal.coordination.LockStatus;
-import io.omnipaxos.internal.coordination.VisibleTokens;
 import io.omnipaxos.internal.database.SimulatedCluster.Instance;
-import io.omnipaxos.internal.grant.GrantedLock;
-import io.omnipaxos.internal.slots.HeldSlot;
-import io.omnipaxos.internal.slots.Slot;
-import io.omnipaxos.internal.slots.SlotChange;
+import io.omnipaxos.internal.tickets.HeldTicket;
+import io.omnipaxos.internal.tickets.TicketRow;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
@@ -21,23 +18,23 @@ import io.omnipaxos.lock.LockException;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.node.AppendException;
 import io.omnipaxos.statemachine.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +44,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class LockWorkload {
 
-    /** The first two share a slot, and the last is too long for one. */
-    static final List<String> KEYS = List.of("a", sameSlotAs("a"), "b", "c".repeat(Slot.MAX_KEY_LENGTH + 1));
+    static final List<String> KEYS = List.of("a", "b", "c");
 
     private static final int WRITES = 126;
     private static final CoordinationSettings SETTINGS =
@@ -63,10 +59,7 @@ final class LockWorkload {
     /** Whether all wall clocks show the true time. */
     boolean exactClocks = true;
 
-    /** One of this many holders reads its token, or none if it is 0. */
-    int tokenReaders;
-
-    /** The highest token that a holder of any key has read. */
+    /** The highest token that a holder of any key has had. */
     private long highestVisible;
 
     private final SimulatedCluster cluster;
@@ -104,12 +97,6 @@ final class LockWorkload {
         Runnable use = () -> {};
         long granted;
 
-        /** The token that it has read while it held the lock, or 0. */
-        long visible;
-
-        /** The tokens with which it has sent writes. */
-        final Set<Long> sentTokens = new HashSet<>();
-
         long keptUntil;
         long askedToKeepUntil;
         long ended = Long.MAX_VALUE;
@@ -117,7 +104,7 @@ final class LockWorkload {
         long lastWrite;
         boolean released;
 
-        /** Whether only its release is left, because its transaction frees the slot. */
+        /** Whether only its release is left, because its transaction deletes the ticket. */
         boolean committing;
 
         Call(Process process, String key, long timeout, long keepUntil) {
@@ -136,18 +123,7 @@ final class LockWorkload {
         }
 
         long token() {
-            return GrantedLock.tokenOf(lock);
-        }
-
-        /** A draw that does not complete can leave its token in the log, which is below those of the successors. */
-        boolean mayBeListedWith(long listed) {
-            return listed == token()
-                    || listed == VisibleTokens.known(lock)
-                    || (!calm
-                            && listed > token()
-                            && key(key).calls.stream()
-                                    .noneMatch(other ->
-                                            other.lock != null && other.token() > token() && other.token() <= listed));
+            return lock.fencingToken();
         }
 
         @Override
@@ -163,6 +139,9 @@ final class LockWorkload {
         final Coordinator coordinator = new Coordinator(SETTINGS);
         private final ScheduledExecutorService thread;
 
+        /** The index of the last write that this replica has applied. */
+        private long lastWrite;
+
         Process(Instance replica) {
             this.replica = replica;
             this.thread = replica.computer.thread("application");
@@ -176,7 +155,8 @@ final class LockWorkload {
         public byte[] apply(long index, Command command) {
             Call writer = calls.get(ByteBuffer.wrap(command.payload()).getInt());
             writer.lastWrite = Math.max(writer.lastWrite, index);
-            check(writer.sentTokens.contains(command.fencingToken()), "a write of %s carries another token", writer);
+            lastWrite = index;
+            check(writer.token() == command.fencingToken(), "a write of %s carries another token", writer);
             checkWrites(writer.key);
             return new byte[0];
         }
@@ -193,11 +173,14 @@ final class LockWorkload {
 
         @Override
         public Snapshot snapshot() {
-            return target -> {};
+            long index = lastWrite;
+            return target -> new DataOutputStream(target).writeLong(index);
         }
 
         @Override
-        public void restore(InputStream source) {}
+        public void restore(InputStream source) throws IOException {
+            lastWrite = new DataInputStream(source).readLong();
+        }
     }
 
     LockWorkload(SimulatedCluster cluster) {
@@ -209,14 +192,6 @@ final class LockWorkload {
             processes.put(process.replica, process);
             return new Services(machine, List.of(process.coordinator, process), null);
         };
-    }
-
-    private static String sameSlotAs(String key) {
-        return IntStream.iterate(0, number -> number + 1)
-                .mapToObj(number -> "k" + number)
-                .filter(other -> Slot.of(other) == Slot.of(key))
-                .findFirst()
-                .orElseThrow();
     }
 
     private Key key(String name) {
@@ -276,7 +251,19 @@ final class LockWorkload {
             return;
         }
         check(call.token() > key.highestToken, "%s follows token %s", call, key.highestToken);
+        check(
+                call.token() > call.visibleBefore,
+                "%s is requested after another holder had %s",
+                call,
+                call.visibleBefore);
+        check(
+                calls.stream().noneMatch(other -> other != call && other.granted != 0 && other.token() == call.token()),
+                "%s repeats a token",
+                call);
         key.highestToken = Math.max(key.highestToken, call.token());
+        highestVisible = Math.max(highestVisible, call.token());
+        call.firstRead = call.process.lastWrite;
+        checkWrites(call.key);
         for (Call other : key.calls) {
             check(other == call || !other.isHeld(), "two holders: %s and %s", call, other);
             check(
@@ -300,7 +287,7 @@ final class LockWorkload {
 
     private boolean mayBeForced(Call call) {
         List<Long> forced = key(call.key).forcedTokens;
-        return forced.contains(0L) || forced.stream().anyMatch(call::mayBeListedWith);
+        return forced.contains(0L) || forced.contains(call.token());
     }
 
     private void checkRefusal(Call call) {
@@ -310,8 +297,9 @@ final class LockWorkload {
                         || key(call.key).calls.stream()
                                 .anyMatch(other ->
                                         other != call && Math.max(other.ended, other.askedToKeepUntil) >= call.invoked),
-                "a free lock was refused: %s",
-                call);
+                "a free lock was refused: %s, with the tickets %s",
+                call,
+                cluster.tables.tickets.all());
     }
 
     private void work(Call call, long span, boolean mayKeep) {
@@ -320,17 +308,8 @@ final class LockWorkload {
             process.replica.kill();
             return;
         }
-        if (oneIn(3) && call.isHeld()) {
-            process.replica.node.readBarrier().thenAccept(index -> {
-                call.firstRead = index;
-                checkWrites(call.key);
-            });
-        }
         for (int writes = oneIn(3) ? random.nextInt(1, 3) : 0; writes > 0; writes--) {
             process.after(random.nextLong(2 * span), () -> write(call));
-        }
-        if (tokenReaders != 0 && oneIn(tokenReaders)) {
-            process.after(oneIn(2) ? 0 : random.nextLong(2 * span), () -> readToken(call));
         }
         if (mayKeep && oneIn(8)) {
             long time = soon();
@@ -347,53 +326,32 @@ final class LockWorkload {
         process.after(random.nextLong(span), () -> release(call));
     }
 
-    /** The token of a lock that has not ended is in one order with those of all keys. No token passes a successor's. */
-    private void readToken(Call call) {
-        CompletableFuture<Long> read = VisibleTokens.read(call.lock);
-        read.thenAccept(token -> {
-            Key key = key(call.key);
-            check(token >= call.token(), "%s reads the lower token %s", call, token);
-            key.highestToken = Math.max(key.highestToken, token);
-            for (Call other : key.calls) {
-                check(
-                        other.lock == null || other.token() <= call.token() || other.token() > token,
-                        "%s reads token %s, which passes %s",
-                        call,
-                        token,
-                        other);
-            }
-            if (call.committing || call.lock.leaseState() == LeaseState.ENDED) {
-                return;
-            }
-            check(
-                    token > call.visibleBefore,
-                    "%s reads %s after another holder has read %s",
-                    call,
-                    token,
-                    call.visibleBefore);
-            check(calls.stream().noneMatch(other -> other.visible == token), "%s repeats the token %s", call, token);
-            call.visible = token;
-            highestVisible = Math.max(highestVisible, token);
-        });
-    }
-
     void release(Call call) {
         if (call.released) {
             return;
         }
-        check(!call.isHeld() || key(call.key).latest == call, "%s is held after a later grant", call);
+        // A lock may have been suspended when it was delivered.
+        Call latest = key(call.key).latest;
+        check(
+                !call.isHeld() || latest == null || latest.token() <= call.token(),
+                "%s is held after a later grant",
+                call);
         check(
                 !call.isHeld() || !call.process.coordinator.tokens().hasLockEnded(call.key, call.token()),
                 "%s is reported as ended",
                 call);
         check(!calm || call.isHeld() || call.committing || mayBeForced(call), "%s was lost", call);
         call.released = true;
+        if (call.isHeld()) {
+            // Its holder may have used the tokens of other keys.
+            key(call.key).highestToken = Math.max(key(call.key).highestToken, highestVisible);
+        }
         call.lock.release().thenAccept(committed -> call.ended = cluster.time.now() + (committed ? 0 : SECOND));
     }
 
     @SuppressWarnings("try")
     private void write(Call call) {
-        call.sentTokens.add(VisibleTokens.known(call.lock));
+
         try (Admission.Scope scope = call.lock.bind()) {
             call.process
                     .replica
@@ -406,7 +364,7 @@ final class LockWorkload {
         }
     }
 
-    /** A holder's first read includes all writes of its predecessors. */
+    /** A holder's replica has applied all writes of its predecessors. */
     private void checkWrites(String name) {
         for (Call writer : key(name).calls) {
             for (Call reader : writer.lastWrite == 0 ? List.<Call>of() : key(name).calls) {
@@ -423,44 +381,43 @@ final class LockWorkload {
     private void beginTransaction(Call call, long span, boolean endsWithIt) {
         Key key = key(call.key);
         MemoryTables server = cluster.tables;
-        HeldSlot held = call.process.coordinator.tokens().slotOf(call.key, call.token());
-        HeldSlot fence = key.mark == null ? held : null;
+        HeldTicket held = call.process.coordinator.tokens().ticketOf(call.key, call.token());
+        // As through a second data source.
+        HeldTicket fence = held != null && held.isUnmarked() && !oneIn(4) ? held : null;
         if (!call.isHeld() || (fence == null && key.markLocked)) {
             return;
         }
-        Slot slot = server.slot(Slot.of(call.key));
         if (fence == null) {
             key.mark = call;
-            if (slot.key().equals(call.key) && (held == null || held.claim() != slot.claim())) {
-                return;
-            }
+            server.tickets.marked.add(call.key);
         }
         long version = key.version;
         call.process.after(random.nextLong(span), () -> {
             boolean frees = fence != null && endsWithIt && fence.beginFreeing();
             call.committing = frees;
-            boolean verified = fence == null
-                    ? key.mark == call
-                    : server.slot(slot.number()).claim() == fence.claim();
-            if (!verified) {
+            TicketRow row = server.tickets.holderOf(call.key);
+            if (fence == null ? key.mark != call : row == null || row.claim() != fence.claim()) {
                 return;
             }
             if (fence == null) {
                 key.markLocked = true;
             } else {
-                server.lockedSlots.add(slot.number());
+                server.tickets.locked.add(fence.claim());
             }
             cluster.time.after(random.nextLong(calm || !oneIn(5) ? SECOND / 100 : 8 * SECOND), () -> {
                 boolean commits = !oneIn(8) && server == cluster.tables;
                 check(!commits || key.version++ == version, "the transaction of %s overwrites an update", call);
-                if (fence == null) {
-                    key.markLocked = false;
-                    key.mark = commits ? null : key.mark;
+                if (fence != null) {
+                    server.tickets.locked.remove(fence.claim());
                 } else {
-                    server.lockedSlots.remove(slot.number());
+                    key.markLocked = false;
+                    if (commits) {
+                        key.mark = null;
+                        server.tickets.marked.remove(call.key);
+                    }
                 }
                 if (frees && commits) {
-                    server.changeSlots(List.of(SlotChange.free(slot.number(), fence.claim())));
+                    server.tickets.delete(call.key, row.session(), fence.claim(), fence.place());
                     call.process.after(0, fence::freed);
                 }
                 if (frees) {
@@ -483,7 +440,7 @@ final class LockWorkload {
                         || holder == null
                         || !holder.isHeld()
                         || holder.granted > cluster.time.now() - 2 * SECOND
-                        || holder.mayBeListedWith(listed),
+                        || holder.token() == listed,
                 "%s is not listed",
                 holder);
         long token = holder == null || oneIn(2) ? listed : holder.token();
@@ -534,10 +491,6 @@ final class LockWorkload {
                 return "a key stays taken: " + taken;
             }
         }
-        boolean cleans = cluster.replicas.stream()
-                .anyMatch(replica -> processes.get(replica).coordinator.tokens().usesSlots());
-        return cleans && !cluster.tables.takenSlots().isEmpty()
-                ? "a slot stays taken: " + cluster.tables.takenSlots()
-                : null;
+        return null;
     }
 }

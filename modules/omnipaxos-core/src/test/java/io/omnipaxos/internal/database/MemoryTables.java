@@ -1,8 +1,8 @@
 package io.omnipaxos.internal.database;
 
 import io.omnipaxos.internal.slots.Slot;
-import io.omnipaxos.internal.slots.SlotChange;
 import io.omnipaxos.internal.slots.SlotTable;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,16 +19,14 @@ public final class MemoryTables implements LogTables, SlotTable<LogTables.Poll> 
     final Map<Long, SessionRow> sessions = new TreeMap<>();
     private final Map<Part, byte[]> parts = new HashMap<>();
 
-    /** Only those that were ever taken. */
-    private final Map<Integer, Slot> slots = new TreeMap<>();
+    final MemoryTickets tickets = new MemoryTickets();
+
+    /** The slots that replicas of an earlier release have taken. */
+    final List<Slot> slots = new ArrayList<>();
 
     /** The slots that transactions have locked. */
-    final Set<Integer> lockedSlots = new HashSet<>();
+    final Set<Slot> lockedSlots = new HashSet<>();
 
-    int sessionReads;
-    int scans;
-
-    private boolean slotsCreated;
     private @Nullable ClusterRow cluster;
     private long logStart;
 
@@ -43,27 +41,18 @@ public final class MemoryTables implements LogTables, SlotTable<LogTables.Poll> 
         copy.rows.putAll(rows);
         copy.sessions.putAll(sessions);
         copy.parts.putAll(parts);
-        copy.slots.putAll(slots);
-        copy.slotsCreated = slotsCreated;
+        copy.slots.addAll(slots);
+        copy.tickets.copyFrom(tickets);
         copy.cluster = cluster;
         copy.logStart = logStart;
         return copy;
     }
 
-    /** Returns what is left if an operator overlooks the lock table. */
-    synchronized MemoryTables onlySlots() {
+    /** Returns what is left if an operator overlooks the ticket table. */
+    synchronized MemoryTables onlyTickets() {
         MemoryTables rest = new MemoryTables();
-        rest.slots.putAll(slots);
-        rest.slotsCreated = slotsCreated;
+        rest.tickets.copyFrom(tickets);
         return rest;
-    }
-
-    synchronized Slot slot(int number) {
-        return slots.getOrDefault(number, Slot.free(number, 0));
-    }
-
-    synchronized List<Slot> takenSlots() {
-        return slots.values().stream().filter(slot -> !slot.isFree()).toList();
     }
 
     synchronized int logRows() {
@@ -75,7 +64,7 @@ public final class MemoryTables implements LogTables, SlotTable<LogTables.Poll> 
                 && sessions.equals(other.sessions)
                 && parts.equals(other.parts)
                 && slots.equals(other.slots)
-                && slotsCreated == other.slotsCreated
+                && tickets.hasSameRows(other.tickets)
                 && Objects.equals(cluster, other.cluster);
     }
 
@@ -91,18 +80,14 @@ public final class MemoryTables implements LogTables, SlotTable<LogTables.Poll> 
 
     @Override
     public synchronized Poll poll(long anchor, long end) {
-        return poll(anchor, end, true);
-    }
 
-    private Poll poll(long anchor, long end, boolean withSessions) {
-        sessionReads += withSessions ? 1 : 0;
         LogRow known = rows.get(anchor);
         return new Poll(
                 cluster == null ? 0 : cluster.identity(),
                 logStart,
                 known == null ? null : known.checksum(),
                 new TreeMap<>(rows.subMap(anchor, false, end, false)),
-                withSessions ? new TreeMap<>(sessions) : Map.of());
+                new TreeMap<>(sessions));
     }
 
     @Override
@@ -168,33 +153,16 @@ public final class MemoryTables implements LogTables, SlotTable<LogTables.Poll> 
     }
 
     @Override
-    public synchronized void createSlots() {
-        slotsCreated = true;
-    }
-
-    @Override
-    public synchronized void changeSlots(List<SlotChange> changes) {
-        for (SlotChange change : changes) {
-            Slot found = slot(change.number());
-            Slot next = change.next();
-            if (slotsCreated && found.claim() == change.expected() && !lockedSlots.contains(found.number())) {
-                long token = found.isFree() ? Math.max(found.token() + 1, next.token()) : found.token();
-                slots.put(found.number(), Slot.decode(found.number(), next.claim(), token, next.holder()));
-            }
+    public synchronized void free(Slot slot) {
+        if (!lockedSlots.contains(slot)) {
+            slots.remove(slot);
         }
     }
 
     @Override
-    public synchronized Read<Poll> pollWithSlots(long anchor, long end, Set<Integer> numbers, Extent extent) {
-        boolean allTaken = extent == Extent.SESSIONS_AND_TAKEN_SLOTS;
-        scans += allTaken ? 1 : 0;
-        Map<Integer, Slot> read = new TreeMap<>(slots);
-        read.values().removeIf(slot -> !numbers.contains(slot.number()) && (slot.isFree() || !allTaken));
-        return new Read<>(poll(anchor, end, extent != Extent.NO_SESSIONS), read);
+    public synchronized Read<Poll> pollWithSlots(long anchor, long end) {
+        return new Read<>(poll(anchor, end), List.copyOf(slots));
     }
-
-    @Override
-    public void deferWrites() {}
 
     @Override
     public void close() {}

@@ -6,6 +6,7 @@ import io.omnipaxos.internal.coordination.SessionClient;
 import io.omnipaxos.internal.coordination.SessionWorkload;
 import io.omnipaxos.internal.runtime.NodeEnvironment;
 import io.omnipaxos.internal.slots.SlotTable;
+import io.omnipaxos.internal.tickets.TicketTable;
 import io.omnipaxos.leadership.LeadershipListener;
 import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.log.Command;
@@ -66,8 +67,11 @@ final class SimulatedCluster {
     /** Whether the database passes requests to poll on, as PostgreSQL does. */
     boolean notifies;
 
-    /** Whether the replicas that start from now on can use the lock table. */
-    boolean hasLockTable;
+    /** Whether the replicas that start from now on can use the ticket table. */
+    boolean hasTicketTable;
+
+    /** Whether they can use the lock slots of earlier releases. */
+    boolean hasSlotTable;
 
     Function<StateMachine, Services> services = Services::of;
     BiFunction<Long, Host, NodeEnvironment> hosts = (pid, computer) -> NodeEnvironment.of(computer);
@@ -154,7 +158,8 @@ final class SimulatedCluster {
 
         final VirtualTime.Computer computer;
         final OmniPaxosNode node;
-        final boolean usesLockTable = hasLockTable;
+        final boolean usesTicketTable = hasTicketTable;
+        final boolean usesSlotTable = hasSlotTable;
         BitSet applied = new BitSet();
         long highestIndex;
         long applyNanos;
@@ -194,11 +199,16 @@ final class SimulatedCluster {
                             .snapshots(snapshotEntries, 1 << 20)
                             .bootstrap(bootstrap)
                             .build();
+            Object tickets = java.lang.reflect.Proxy.newProxyInstance(
+                    TicketTable.class.getClassLoader(),
+                    new Class<?>[] {TicketTable.class},
+                    (_, method, arguments) -> send(method, arguments));
             LogTables connection = (LogTables) java.lang.reflect.Proxy.newProxyInstance(
                     LogTables.class.getClassLoader(),
                     new Class<?>[] {LogTables.class, SlotTable.class},
                     (proxy, method, arguments) -> switch (method.getName()) {
-                        case "slots" -> usesLockTable ? proxy : null;
+                        case "slots" -> usesSlotTable ? proxy : null;
+                        case "tickets" -> usesTicketTable ? tickets : null;
                         case "close" -> null;
                         case "onPollRequest" -> {
                             pollSoon = (Runnable) arguments[0];
@@ -209,11 +219,11 @@ final class SimulatedCluster {
                             yield null;
                         }
                         case "deferWrites" -> {
-                            defers = pid % 2 == 0;
+                            defers = pid % 2 == 0 && usesTicketTable;
                             deferredFailure = null;
                             yield null;
                         }
-                        case "renewSession", "insertRow", "changeSlots", "poll", "pollWithSlots" ->
+                        case "renewSession", "insertRow", "free", "poll", "pollWithSlots" ->
                             connected ? sendOrDefer(method, arguments) : execute(tables, method, arguments);
                         default -> connected ? send(method, arguments) : execute(tables, method, arguments);
                     });
@@ -262,7 +272,7 @@ final class SimulatedCluster {
                     || time.now() < Math.max(unavailableUntil, cutOffUntil)
                     || random.nextDouble() < faultRate) {
                 if (!computer.isDead() && faultRate > 0 && random.nextBoolean()) {
-                    time.after(random.nextLong(8 * SECOND), () -> execute(server(), statement, arguments));
+                    time.after(random.nextLong(8 * SECOND), () -> executeLate(statement, arguments));
                 }
                 throw new DatabaseException("timed out", null);
             }
@@ -287,6 +297,14 @@ final class SimulatedCluster {
             return result;
         }
 
+        private void executeLate(Method statement, Object[] arguments) {
+            try {
+                execute(server(), statement, arguments);
+            } catch (DatabaseException _) {
+                // Nobody waits for its outcome.
+            }
+        }
+
         private MemoryTables server() {
             return formerPrimary == null || random.nextDouble() < newPrimaryShare ? tables : formerPrimary;
         }
@@ -298,8 +316,12 @@ final class SimulatedCluster {
                 transcript.accept(time.now() + " " + computer.now() + " " + statement.getName() + values);
             }
             try {
-                return statement.invoke(server, arguments);
+                return statement.invoke(
+                        statement.getDeclaringClass() == TicketTable.class ? server.tickets : server, arguments);
             } catch (ReflectiveOperationException failure) {
+                if (failure.getCause() instanceof DatabaseException refused) {
+                    throw refused;
+                }
                 throw new IllegalStateException(failure);
             }
         }

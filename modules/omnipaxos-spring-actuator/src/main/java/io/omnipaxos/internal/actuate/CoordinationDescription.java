@@ -48,7 +48,7 @@ public record CoordinationDescription(
         var names = coordinator.leaderships().status();
         return new CoordinationDescription(
                 names.stream().map(name -> NameDescription.of(name, urls)).toList(),
-                new LocksDescription(status.locksHeld(), status.locksWaiting(), status.clusterLocks()),
+                new LocksDescription(status.locksHeld(), status.locksWaiting(), coordinator.countLocks()),
                 new SessionDescription(
                         open ? status.session() : null,
                         open ? NodeDescription.text(status.leaseRemaining()) : null,

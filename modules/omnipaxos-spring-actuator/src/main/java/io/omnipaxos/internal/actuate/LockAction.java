@@ -54,13 +54,6 @@ record LockAction(String key, long token) {
         }
         LockStatus status = Objects.requireNonNull(release.lock());
         String holder = status.holder() == null ? "" : nodes.label(status.holder());
-        if (release.outcome() == LockRelease.Outcome.OTHER_TOKEN && token == 0 && status.token() != null) {
-            throw refusal(
-                    409,
-                    lock
-                            + " was not released, because its holder is changing or uncertain; repeat the action with the token"
-                            + " of the acquisition to release. It is listed with token " + status.token() + " now");
-        }
         if (release.outcome() == LockRelease.Outcome.OTHER_TOKEN) {
             throw refusal(
                     409,

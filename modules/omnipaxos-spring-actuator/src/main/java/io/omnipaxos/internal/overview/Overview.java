@@ -219,7 +219,7 @@ public final class Overview {
                                 .mapToInt(keyed -> keyed.summary().keys())
                                 .sum(),
                         names.count(),
-                        session.clusterLocks(),
+                        sources.coordinator().countLocks(),
                         runOnce.count()),
                 sources.tasks().get().stream().limit(MAX_TASKS).map(Task::of).toList());
     }

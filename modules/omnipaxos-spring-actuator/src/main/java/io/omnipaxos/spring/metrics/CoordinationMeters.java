@@ -60,7 +60,9 @@ public final class CoordinationMeters implements SmartLifecycle {
         gauge("omnipaxos.names.held", "Named leaderships that this node holds", SessionStatus::namesHeld);
         gauge("omnipaxos.locks.held", "Locks that this node holds", SessionStatus::locksHeld);
         gauge("omnipaxos.locks.waiting", "Unfinished lock requests of this node", SessionStatus::locksWaiting);
-        gauge("omnipaxos.locks.taken", "Locks that are taken in the cluster", SessionStatus::clusterLocks);
+        meters.add(Gauge.builder("omnipaxos.locks.taken", coordinator, Coordinator::countLocks)
+                .description("Locks that are taken in the cluster")
+                .register(registry));
         if (stuckLocks != null) {
             register(stuckLocks);
         }

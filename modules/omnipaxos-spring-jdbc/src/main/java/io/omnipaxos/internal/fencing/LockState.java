@@ -13,8 +13,8 @@ public interface LockState {
     /** Returns a test of whether a lock that was granted before this call is known to have ended, by its token. May block briefly. */
     LongPredicate ended();
 
-    /** Returns the slot of an acquisition's key if slots can fence the transactions of a data source, or null. */
-    default @Nullable SlotFence fenceOf(String key, long token, DataSource dataSource) {
+    /** Returns the ticket of an acquisition if it is in a data source, or null. */
+    default @Nullable TicketFence fenceOf(String key, long token, DataSource dataSource) {
         return null;
     }
 

@@ -4,23 +4,35 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ConcurrentLruCache;
 
 /** Extends a statement of fencing, so that it works despite the settings of the application's session. That adds no round trip. */
 final class SessionSettings {
 
     /**
      * Uses PostgreSQL's default role and search path if those of the session hide the table, and restores them for deferred triggers. The
-     * defaults are the same on all nodes, and another table that they find lacks the mark.
+     * defaults are the same on all nodes, and another table that they find lacks the mark. A scan, as planned for a small table, would be slow
+     * once it has grown, and would make serializable transactions conflict.
      */
     @SuppressWarnings("InlineFormatString")
     private static final String WITH_DEFAULTS = """
             SELECT set_config('omnipaxos.role', current_setting('role'), true), \
             set_config('omnipaxos.path', current_setting('search_path'), true), \
-            CASE WHEN (CASE WHEN %2$s THEN has_any_column_privilege(to_regclass('%1$s'), 'UPDATE') END) IS NOT TRUE \
+            set_config('omnipaxos.scan', current_setting('enable_seqscan'), true), set_config('enable_seqscan', 'off', true), \
+            CASE WHEN (CASE WHEN %2$s THEN has_any_column_privilege(to_regclass('%1$s'), 'UPDATE') \
+            AND NOT row_security_active(to_regclass('%1$s')) END) IS NOT TRUE \
             THEN set_config('role', NULL, true) END, \
-            CASE WHEN to_regclass('%1$s') IS NULL THEN set_config('search_path', NULL, true) END; %3$s; \
-            SELECT set_config('role', current_setting('omnipaxos.role'), true), \
+            CASE WHEN to_regclass('%1$s') IS NULL THEN set_config('search_path', NULL, true) END;\s""";
+
+    private static final String RESTORE = """
+            ; SELECT set_config('enable_seqscan', current_setting('omnipaxos.scan'), true), \
+            set_config('role', current_setting('omnipaxos.role'), true), \
             set_config('search_path', current_setting('omnipaxos.path'), true)""";
+
+    private static final ConcurrentLruCache<String, String> PREFIXES = new ConcurrentLruCache<>(64, name -> {
+        String table = name.replace("'", "''");
+        return WITH_DEFAULTS.formatted(table, mayUseSchemaOf(table));
+    });
 
     /** MariaDB would otherwise refuse to lock a mark that was written after the transaction's snapshot. */
     private static final String WITHOUT_SNAPSHOT_ISOLATION = "SET STATEMENT innodb_snapshot_isolation = OFF FOR ";
@@ -32,10 +44,14 @@ final class SessionSettings {
 
     private SessionSettings() {}
 
-    /** Returns null if the statement needs no extension, or if an SQL filter such as Druid's wall rejects that. */
-    static @Nullable PreparedStatement prepare(JdbcRows rows, String sql) throws SQLException {
+    /**
+     * Returns null if the statement needs no extension, or if an SQL filter such as Druid's wall rejects that.
+     *
+     * @param suffix follows on PostgreSQL
+     */
+    static @Nullable PreparedStatement prepare(JdbcRows rows, String sql, String suffix) throws SQLException {
         String extended = switch (rows.dialect()) {
-            case POSTGRESQL -> WITH_DEFAULTS.formatted(rows.table(), mayUseSchemaOf(rows.table()), sql);
+            case POSTGRESQL -> PREFIXES.get(rows.table()) + sql + RESTORE + suffix;
             case MYSQL ->
                 (sql.endsWith(SqlDialect.MYSQL.lockingRead) || sql.startsWith("DELETE"))
                                 && hasSnapshotIsolation(

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.jdbc;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.DriverDataSource;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -41,6 +42,21 @@ public record DirectSource(
         } catch (LinkageError otherVersion) {
             return null;
         }
+    }
+
+    /**
+     * Borrows a connection from a known pool if it has one to spare.
+     *
+     * @return null if the pool is full
+     */
+    public static @Nullable Connection borrowSpare(DataSource pool, long timeoutMillis) throws SQLException {
+        String type = pool.getClass().getName();
+        if (type.equals(Pools.HIKARI) || Pools.isInstance(pool, Pools.HIKARI)) {
+            return Hikari.borrowSpare(pool, timeoutMillis);
+        }
+        return (Pools.isInstance(pool, Pools.TOMCAT) ? Tomcat.isFull(pool) : Dbcp.isFull(pool))
+                ? null
+                : pool.getConnection();
     }
 
     public Connection connect() throws SQLException {
@@ -85,6 +101,16 @@ public record DirectSource(
                     Stream.ofNullable(pool.getConnectionInitSql()).toList());
         }
 
+        static @Nullable Connection borrowSpare(DataSource candidate, long timeoutMillis) throws SQLException {
+            HikariDataSource source = (HikariDataSource) candidate;
+            if (source.isClosed() || !(source.getHikariPoolMXBean() instanceof HikariPool pool)) {
+                throw new SQLException("The pool " + source.getPoolName() + " is not running");
+            }
+            return pool.getActiveConnections() + pool.getThreadsAwaitingConnection() < source.getMaximumPoolSize()
+                    ? pool.getConnection(timeoutMillis)
+                    : null;
+        }
+
         /** Uses reflection, because only later versions of HikariCP have credentials and their provider. */
         private static Connection open(HikariDataSource pool, DataSource physical) throws SQLException {
             Object credentials = null;
@@ -117,6 +143,10 @@ public record DirectSource(
 
     private static final class Tomcat {
 
+        static boolean isFull(DataSource pool) {
+            return ((DataSourceProxy) pool).getActive() >= ((DataSourceProxy) pool).getMaxActive();
+        }
+
         static @Nullable DirectSource source(DataSource candidate) {
             DataSourceProxy pool = (DataSourceProxy) candidate;
             // Closing the connection of a pooled or XA data source would leave its physical connection open.
@@ -136,6 +166,10 @@ public record DirectSource(
     }
 
     private static final class Dbcp {
+
+        static boolean isFull(DataSource pool) {
+            return ((BasicDataSource) pool).getNumActive() == ((BasicDataSource) pool).getMaxTotal();
+        }
 
         static @Nullable DirectSource source(DataSource candidate) {
             BasicDataSource pool = (BasicDataSource) candidate;

@@ -9,7 +9,6 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
@@ -20,17 +19,12 @@ import org.springframework.util.ClassUtils;
 /** An exclusive method, with its attributes resolved for one context. Thread-safe. */
 final class ExclusiveMethod {
 
-    /** How many calls draw their token in advance although none has read it. */
-    private static final int TRIAL_CALLS = 10;
-
     private final CandidateMethod candidate;
     private final Exclusive annotation;
     private final Execution execution;
     private final String name;
     private final @Nullable KeyExpression key;
     private final Duration waitFor;
-    private final AtomicInteger callsWithoutRead = new AtomicInteger();
-    private volatile boolean readsToken;
 
     /** @throws OmniPaxosStartupException if an attribute cannot be used */
     ExclusiveMethod(CandidateMethod candidate, UnaryOperator<String> placeholders) {
@@ -94,19 +88,6 @@ final class ExclusiveMethod {
                 "The key \"" + (key == null ? name : annotation.key()) + "\" of @Exclusive method " + this
                         + " cannot be used: " + cause.getMessage(),
                 cause);
-    }
-
-    /** Whether a reactive call should wait for its token first. A later read could block an event loop, but a draw costs two writes. */
-    boolean mayReadToken() {
-        return readsToken || callsWithoutRead.get() < TRIAL_CALLS;
-    }
-
-    void callEnded(boolean hasReadToken) {
-        if (hasReadToken) {
-            readsToken = true;
-        } else if (callsWithoutRead.get() < TRIAL_CALLS) {
-            callsWithoutRead.incrementAndGet();
-        }
     }
 
     /** The class and the method. It is the default key, so nodes of different releases must agree on it. */

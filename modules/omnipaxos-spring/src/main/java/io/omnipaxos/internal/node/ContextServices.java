@@ -56,13 +56,13 @@ public final class ContextServices {
         builtIn.addAll(beans.getBeansOfType(Service.class, false, false).values());
         Services services = new Services(machine instanceof MapStateMachine ? null : machine, builtIn, featureLevel);
         if (featureLevel != null
-                && (featureLevel < Services.OPERATIONS_LEVEL || featureLevel > Services.LOCK_SLOTS_LEVEL)) {
+                && (featureLevel < Services.OPERATIONS_LEVEL || featureLevel > Services.TICKETS_LEVEL)) {
             throw new OmniPaxosStartupException(
                     List.of(
                             new StartupFault(
                                     "omnipaxos.feature-level is " + featureLevel
                                             + ", which this release does not support.",
-                                    "Remove the property. The stored data is then raised to level 3, or to level 4 with the lock table. The changelog says which releases can still read it.")));
+                                    "Remove the property. The stored data is then raised to level 3, or to level 5 with the ticket table. The changelog says which releases can still read it.")));
         }
         return services;
     }

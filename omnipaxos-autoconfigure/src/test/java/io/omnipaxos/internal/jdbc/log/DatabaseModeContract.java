@@ -12,9 +12,8 @@ import io.omnipaxos.internal.database.LogTables.SessionRow;
 import io.omnipaxos.internal.database.LogTables.SnapshotKey;
 import io.omnipaxos.internal.node.AdvertisedUrls;
 import io.omnipaxos.internal.node.RestartableNode;
-import io.omnipaxos.internal.slots.Slot;
-import io.omnipaxos.internal.slots.SlotChange;
-import io.omnipaxos.internal.slots.SlotTable;
+import io.omnipaxos.internal.tickets.TicketRow;
+import io.omnipaxos.internal.tickets.TicketTable;
 import io.omnipaxos.leadership.Leaderships;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.lock.FencedLocks;
@@ -37,7 +36,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -200,46 +198,66 @@ abstract class DatabaseModeContract {
     }
 
     @Test
-    void slotStatementsHaveTheConditionsThatTheSimulationAssumes() {
+    void ticketStatementsHaveTheConditionsThatTheSimulationAssumes() {
         LogDatabase database =
                 new LogDatabase(new DriverManagerDataSource(url()), prefix, SchemaInitialization.ALWAYS, null);
         try (LogTables tables = database.open("a", "app", false, true, Duration.ofSeconds(30));
                 LogTables otherCluster = database.open("b", "app", false, true, Duration.ofSeconds(30))) {
-            SlotTable<LogTables.Poll> slots = tables.slots();
-            Slot first = new Slot(1, -1, 50, 7, 8, false, "\ud800");
-            Slot last = new Slot(Slot.COUNT - 1, Long.MIN_VALUE, 60, 7, 8, false, "ü".repeat(Slot.MAX_KEY_LENGTH));
-            tables.insertCluster(new ClusterRow(7, SnapshotKey.NONE));
-            otherCluster.slots().createSlots();
-            slots.createSlots();
+            TicketTable tickets = tables.tickets();
+            tickets.take(ticket(TicketRow.WATERMARK_KEY, TicketRow.HOLDER, -1), 0);
+            tickets.raiseWatermark(9);
+            tickets.raiseWatermark(5);
+            long waiter = tickets.enqueue(ticket("key", -2, -2));
+            TicketRow holder =
+                    tickets.take(ticket("key", TicketRow.HOLDER, -2), 0).rows().getFirst();
 
-            slots.changeSlots(List.of(new SlotChange(0, first), new SlotChange(0, last)));
-            slots.createSlots();
-            slots.changeSlots(List.of(new SlotChange(0, new Slot(1, -2, 90, 7, 8, false, "taken"))));
-            slots.changeSlots(List.of(SlotChange.free(1, -2), SlotChange.revoke(last)));
-            Slot revoked = new Slot(last.number(), last.claim(), 60, 7, 8, true, last.key());
-            assertThat(slots.pollWithSlots(0, 0, Set.of(2), SlotTable.Extent.SESSIONS_AND_TAKEN_SLOTS)
-                            .slots()
-                            .values())
-                    .containsExactlyInAnyOrder(first, Slot.free(2, 0), revoked);
-            slots.changeSlots(List.of(SlotChange.free(1, -1)));
-            slots.changeSlots(List.of(new SlotChange(0, new Slot(1, -3, 10, 7, 8, false, "next"))));
+            TicketTable.Attempt lost = tickets.take(ticket("key", TicketRow.HOLDER, -3), waiter);
+            assertThat(holder.number()).isGreaterThan(waiter);
+            assertThat(lost.watermark()).isEqualTo(9);
+            assertThat(lost.rows())
+                    .contains(holder)
+                    .extracting(TicketRow::claim)
+                    .containsExactly(-2L, -2L);
+            assertThat(otherCluster
+                            .tickets()
+                            .take(ticket("key", TicketRow.HOLDER, -3), 0)
+                            .rows())
+                    .extracting(TicketRow::claim)
+                    .containsExactly(-3L);
 
-            assertThat(slots.pollWithSlots(0, 0, Set.of(1), SlotTable.Extent.NO_SESSIONS)
-                            .slots()
-                            .values())
-                    .containsExactly(new Slot(1, -3, 51, 7, 8, false, "next"));
-            assertThat(count("lock WHERE cluster_id = 'b' AND token = 0")).isEqualTo(Slot.COUNT);
+            assertThat(tickets.delete("key", 8, -2, -2)).isFalse();
+            assertThat(tickets.delete("key", 7, -3, 0)).isFalse();
+            assertThat(tickets.delete("key", 7, 0, -2)).isTrue();
+            assertThat(tickets.keep(holder, 0, 1L << 50)).isTrue();
+            tickets.deleteLeftover(holder);
+            assertThat(tickets.count(List.of(), 99)).isOne();
+
+            assertThat(tickets.revoke("key", waiter)).isFalse();
+            assertThat(tickets.revoke("key", holder.number())).isTrue();
+            tickets.keep(holder, 0, 1L << 50);
+            assertThat(tickets.page("", 1))
+                    .containsExactly(new TicketRow("key", TicketRow.HOLDER, -2, holder.number(), 0, 8, 0, true));
+            tickets.deleteLeftover(tickets.page("", 1).getFirst());
+            assertThat(tickets.take(ticket("key", TicketRow.HOLDER, -3), 0)
+                            .rows()
+                            .getFirst()
+                            .number())
+                    .isGreaterThan(holder.number());
         }
     }
 
+    private static TicketRow ticket(String key, long place, long claim) {
+        return new TicketRow(key, place, claim, 0, 7, 8, 0, false);
+    }
+
     @Test
-    void lostSlotsAreReportedAndTokensKeepRising() throws InterruptedException {
+    void lostTicketsAreReportedAndTokensKeepRising() throws InterruptedException {
         Instance only = start("omnipaxos.lease.duration=2s");
         FencedLocks locks = only.context().getBean(FencedLocks.class);
         FencedLock lost = locks.tryLock("key", Duration.ofSeconds(30)).orElseThrow();
         lost.close();
 
-        jdbc().update("DELETE FROM " + prefix + "lock");
+        jdbc().update("DELETE FROM " + prefix + "ticket");
 
         try (FencedLock next = locks.tryLock("key", Duration.ofSeconds(30)).orElseThrow()) {
             assertThat(next.fencingToken()).isGreaterThan(lost.fencingToken());

@@ -9,12 +9,13 @@ import static org.awaitility.Awaitility.await;
 import io.omnipaxos.internal.coordination.LockRelease.Outcome;
 import io.omnipaxos.internal.coordination.LockStatus;
 import io.omnipaxos.internal.jdbc.log.LockingReplicas.Replica;
-import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.LockLostException;
 import io.omnipaxos.spring.state.ReplicatedMap;
 import io.omnipaxos.spring.state.ReplicatedMaps;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +49,7 @@ abstract class FencedLocksContract {
         return List.of(all.start(), all.start());
     }
 
-    boolean usesSlots() {
+    boolean usesTickets() {
         return true;
     }
 
@@ -63,7 +65,7 @@ abstract class FencedLocksContract {
     @AfterEach
     void nothingIsLeft() {
         await().until(() -> list(first).isEmpty() && list(second).isEmpty());
-        await().until(() -> !usesSlots() || replicas.count("lock WHERE claim_id <> 0") == 0);
+        await().until(() -> !usesTickets() || replicas.count("ticket WHERE claim_id < -1000000") == 0);
     }
 
     @AfterAll
@@ -107,20 +109,38 @@ abstract class FencedLocksContract {
     @Test
     void uncontendedLockIsGrantedInTheExpectedWay() {
         try (FencedLock lock = first.lock("uncontended")) {
-            assertThat(first.coordinator().tokens().slotOf(lock.key(), lock.fencingToken()) != null)
-                    .isEqualTo(usesSlots());
+            assertThat(first.coordinator().tokens().ticketOf(lock.key(), lock.fencingToken()) != null)
+                    .isEqualTo(usesTickets());
         }
     }
 
     @Test
-    void similarKeysAndThoseOfOneSlotAreIndependent() {
-        List<String> keys = List.of("Aa", "BB", "aa", "aa ", "\u0000", "\ud800", "\ud801", "ü".repeat(256));
-        assertThat(Slot.of("Aa")).isEqualTo(Slot.of("BB"));
+    void similarKeysAreIndependent() {
+        List<String> keys = List.of(
+                "Aa",
+                "BB",
+                "aa",
+                "aa ",
+                "\u0000",
+                "\ud800",
+                "\ud801",
+                "ü".repeat(256),
+                "ü".repeat(256) + "a",
+                "ü".repeat(256) + "b",
+                "ü".repeat(4096));
 
         List<FencedLock> held =
                 keys.stream().map(key -> first.tryLock(key).orElseThrow()).toList();
 
         assertThat(keys).allSatisfy(key -> assertThat(second.tryLock(key)).isEmpty());
+        assertThat(second.coordinator().countLocks()).isEqualTo(keys.size());
+        List<String> listed = new ArrayList<>(List.of(""));
+        keys.forEach(_ -> listed.add(second.coordinator()
+                .listLocks("", listed.getLast(), 1)
+                .getFirst()
+                .key()));
+        assertThat(listed.subList(1, listed.size())).isSorted().hasSameElementsAs(keys);
+        assertThat(second.coordinator().listLocks("ü".repeat(257), "", 10)).hasSize(1);
         held.forEach(FencedLock::close);
     }
 
@@ -207,6 +227,33 @@ abstract class FencedLocksContract {
             assertThatThrownBy(() -> map.put("key", "released")).hasMessageContaining("released");
         }
         assertThat(map.get("key")).contains("held");
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void holderSeesTheMapWritesOfItsPredecessor() {
+        for (int turn = 0; turn < 10; turn++) {
+            Replica replica = turn % 2 == 0 ? first : second;
+            ReplicatedMap<String> map =
+                    replica.context().getBean(ReplicatedMaps.class).get("turns");
+            try (FencedLock lock = replica.lock("turns");
+                    Admission.Scope scope = lock.bind()) {
+                assertThat(map.get("last").orElse("-1")).isEqualTo(String.valueOf(turn - 1));
+                map.put("last", String.valueOf(turn));
+            }
+        }
+    }
+
+    @Test
+    void lockNeedsNoConnectionOfAFullPool() throws SQLException {
+        DataSource pool = first.context().getBean(DataSource.class);
+        try (Connection _ = pool.getConnection();
+                Connection _ = pool.getConnection();
+                Connection _ = pool.getConnection();
+                FencedLock lock = first.locks().tryLock("full").orElseThrow()) {
+            assertThat(second.tryLock(lock.key())).isEmpty();
+        }
+        second.tryLock("full").orElseThrow().close();
     }
 
     @Test

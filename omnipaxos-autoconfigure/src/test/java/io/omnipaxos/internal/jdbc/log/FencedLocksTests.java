@@ -28,7 +28,7 @@ class FencedLocksTests {
     }
 
     @Nested
-    class InTheDatabaseLog extends InSlotsOnH2 {
+    class InTheDatabaseLog extends WithTicketsOnH2 {
 
         @Override
         List<Replica> start(LockingReplicas all) {
@@ -36,13 +36,13 @@ class FencedLocksTests {
         }
 
         @Override
-        boolean usesSlots() {
+        boolean usesTickets() {
             return false;
         }
     }
 
     @Nested
-    class InSlotsOnH2 extends FencedLocksContract {
+    class WithTicketsOnH2 extends FencedLocksContract {
 
         @Override
         String url() {
@@ -53,7 +53,7 @@ class FencedLocksTests {
     @Nested
     @Tag("long")
     @Tag("gate")
-    class InSlotsOnPostgres extends FencedLocksContract {
+    class WithTicketsOnPostgres extends FencedLocksContract {
 
         @RegisterExtension
         static final PostgresServer SERVER = new PostgresServer();
@@ -67,7 +67,7 @@ class FencedLocksTests {
     @Nested
     @Tag("long")
     @Tag("gate")
-    class InSlotsOnMariaDb extends FencedLocksContract {
+    class WithTicketsOnMariaDb extends FencedLocksContract {
 
         @RegisterExtension
         static final MariaDbServer SERVER = new MariaDbServer();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.omnipaxos.lock.FencedLocks;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.spring.OmniPaxosDataSource;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
@@ -59,14 +58,14 @@ class H2DatabaseModeTests extends DatabaseModeContract {
                             .queryForList("SELECT * FROM omnipaxos_cluster"))
                     .hasSize(1);
             await().until(() ->
-                    instance.node().status().orElseThrow().features().level() == 4);
+                    instance.node().status().orElseThrow().features().level() == 5);
         });
     }
 
     @Test
     void shippedScriptReplacesTheInitialization() {
         DataSource dataSource = new DriverManagerDataSource(url());
-        String script = "io/omnipaxos/spring/database/schema-all-h2.sql";
+        String script = "io/omnipaxos/spring/database/schema-initial-h2.sql";
         assertThat(faultOf("omnipaxos.database.initialize-schema=never").action())
                 .contains(script, "CREATE TABLE IF NOT EXISTS " + prefix + "log")
                 .contains("EXISTS " + prefix + "lock", "EXISTS omnipaxos_fence");
@@ -76,7 +75,7 @@ class H2DatabaseModeTests extends DatabaseModeContract {
                 "omnipaxos.database.initialize-schema=never", "omnipaxos.database.table-prefix=PUBLIC.OMNIPAXOS_");
 
         assertThat(migrated.awaitToken()).isPositive();
-        await().until(() -> migrated.node().status().orElseThrow().features().level() == 4);
+        await().until(() -> migrated.node().status().orElseThrow().features().level() == 5);
     }
 
     @Test
@@ -87,26 +86,17 @@ class H2DatabaseModeTests extends DatabaseModeContract {
         new ResourceDatabasePopulator(new ClassPathResource(Platform.H2.script())).execute(dataSource);
         Instance without = start(migrated);
         long first = without.lockOnce();
-        assertThat(output).contains("Locks take turns in the log", Platform.H2.lockScript());
+        assertThat(output).contains("Locks take turns in the log", Platform.H2.script("ticket"));
 
-        new ResourceDatabasePopulator(new ClassPathResource(Platform.H2.lockScript())).execute(dataSource);
+        new ResourceDatabasePopulator(new ClassPathResource(Platform.H2.script("ticket"))).execute(dataSource);
         Instance with = start(migrated);
         long second = with.lockOnce();
         assertThat(with.node().status().orElseThrow().features().level()).isEqualTo(3);
         without.context().close();
 
-        await().until(() -> with.node().status().orElseThrow().features().level() == 4);
+        await().until(() -> with.node().status().orElseThrow().features().level() == 5);
         assertThat(second).isStrictlyBetween(first, with.lockOnce());
-        // The log grants the first lock after it has closed the other session.
-        await().until(() -> {
-            with.context()
-                    .getBean(FencedLocks.class)
-                    .tryLock("unread")
-                    .orElseThrow()
-                    .close();
-            return !jdbc().queryForList("SELECT 1 FROM omnipaxos_lock WHERE token > 0")
-                    .isEmpty();
-        });
+        assertThat(jdbc().queryForList("SELECT 1 FROM omnipaxos_ticket")).isNotEmpty();
     }
 
     @Test

@@ -52,6 +52,7 @@ final class LockingReplicas implements AutoCloseable {
                         "omnipaxos.database.table-prefix=" + prefix,
                         "omnipaxos.fencing.initialize-schema=always",
                         "omnipaxos.fencing.table-name=" + prefix + "fence",
+                        "omnipaxos.locks.max-key-length=4096",
                         "url=" + url)
                 .and(properties)
                 .applyTo(context);

@@ -33,7 +33,7 @@ public final class LockTable {
     private static final int KEY_CHARACTER_BYTES = 8;
     private static final int WAITER_BYTES = 200;
 
-    /** From level 4, the distance between the log's lock tokens. Slots grant the tokens in between. */
+    /** From level 4, the distance between the log's lock tokens. The slots of earlier releases grant the tokens in between. */
     private static final int TOKEN_GAP = 100;
 
     private final Tokens tokens;
@@ -42,13 +42,26 @@ public final class LockTable {
     private final NavigableSet<Lock> kept = new TreeSet<>(
             Comparator.<Lock>comparingLong(lock -> lock.keepUntilMillis).thenComparing(lock -> lock.key));
 
+    private int level = Services.SERVICES_LEVEL;
     private boolean level3;
     private boolean level4;
+    private TicketTokens ticketTokens = TicketTokens.NONE;
 
     /** The last token from level 4. It runs ahead of the index, so names do not follow it: their tokens are compared with a leader's. */
     private long highestToken;
 
     private final AtomicLong footprint = new AtomicLong();
+
+    /**
+     * How the numbers of tickets become tokens.
+     *
+     * @param epoch that of the {@linkplain SessionCommand.OpenTickets command}, or -1 before the first
+     * @param floor above all tokens that the log had granted then, and below those of all later tickets
+     * @param offset is added to a number
+     */
+    public record TicketTokens(long epoch, long floor, long offset) {
+        public static final TicketTokens NONE = new TicketTokens(-1, 0, Long.MIN_VALUE);
+    }
 
     /** Identifies one request for a lock. */
     public record Request(long session, long number) {}
@@ -164,11 +177,6 @@ public final class LockTable {
         return lock != null && request.equals(lock.holder) ? lock.token : 0;
     }
 
-    public @Nullable Request holder(String key) {
-        Lock lock = locks.get(key);
-        return lock == null ? null : lock.holder;
-    }
-
     /** Returns the number with which the holder of a key fences its commands. */
     public long assignment(String key) {
         return Objects.requireNonNull(locks.get(key)).assignment;
@@ -179,14 +187,24 @@ public final class LockTable {
         return locks.values().stream().filter(lock -> lock.holder != null).mapToLong(lock -> lock.token);
     }
 
-    /** Returns a token above all that the log has granted so far, and above those from before a restore or a loss. */
-    public long lowestSlotToken(long session) {
-        return Math.max(Math.max(highestToken, tokens.highest()), session) + 1;
+    /** Returns the highest token that the log has granted, or has left to slots. */
+    public long highestToken() {
+        return Math.max(highestToken, tokens.highest()) + (level4 ? TOKEN_GAP - 1 : 0);
     }
 
-    /** Returns a token below all that the log will grant. */
-    public long highestSlotToken(long session) {
-        return lowestSlotToken(session) + TOKEN_GAP - 2;
+    /** Returns whether a key is held or kept from before the cluster used tickets. The entry of a ticket has a higher token. */
+    public boolean hasEarlierLock(String key) {
+        Lock lock = locks.get(key);
+        return lock != null && (ticketTokens.epoch() < 0 || lock.token <= ticketTokens.floor());
+    }
+
+    /** Returns the number of keys that are entered for a ticket. */
+    public int countTickets() {
+        return (int) locks.keySet().stream().filter(key -> !hasEarlierLock(key)).count();
+    }
+
+    public TicketTokens ticketTokens() {
+        return ticketTokens;
     }
 
     public boolean isWaiting(String key, Request request) {
@@ -234,13 +252,24 @@ public final class LockTable {
         return level3;
     }
 
-    public boolean isLevel4() {
-        return level4;
+    /** Returns the feature level, and at least that of services. */
+    public int level() {
+        return level;
     }
 
-    void setLevel(int level) {
+    void setLevel(int reached) {
+        level = Math.max(reached, Services.SERVICES_LEVEL);
         level3 = level >= Services.OPERATIONS_LEVEL;
         level4 = level >= Services.LOCK_SLOTS_LEVEL;
+    }
+
+    /** The offset never falls, so tokens rise whatever the clocks show, unless the counter of the ticket table has gone back. */
+    void openTickets(long index, SessionCommand.OpenTickets open) {
+        if (level >= Services.TICKETS_LEVEL && open.epoch() > ticketTokens.epoch()) {
+            long floor = Math.max(index + TOKEN_GAP, highestToken());
+            ticketTokens =
+                    new TicketTokens(open.epoch(), floor, Math.max(ticketTokens.offset(), floor - open.number()));
+        }
     }
 
     void sweep(long index, long wallMillis) {
@@ -309,7 +338,7 @@ public final class LockTable {
         listener.lockChanged(lock.key, request);
     }
 
-    /** Takes a key from a request that has been waiting for its slot, and so has not acted. */
+    /** Takes a key from a request that has been waiting for a holder outside the log, and so has not acted. */
     private void displace(Lock lock) {
         kept.remove(lock);
         if (lock.holder != null) {
@@ -439,6 +468,9 @@ public final class LockTable {
         if (level4) {
             out.writeLong(highestToken);
         }
+        if (level >= Services.TICKETS_LEVEL) {
+            DataWriter.writeLongs(out, ticketTokens.epoch(), ticketTokens.floor(), ticketTokens.offset());
+        }
     }
 
     void readFrom(DataInput in) throws IOException {
@@ -468,6 +500,9 @@ public final class LockTable {
         }
         if (level4) {
             highestToken = in.readLong();
+        }
+        if (level >= Services.TICKETS_LEVEL) {
+            ticketTokens = new TicketTokens(in.readLong(), in.readLong(), in.readLong());
         }
     }
 }

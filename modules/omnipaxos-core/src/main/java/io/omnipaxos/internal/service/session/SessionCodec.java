@@ -8,6 +8,7 @@ import io.omnipaxos.internal.service.session.SessionCommand.Close;
 import io.omnipaxos.internal.service.session.SessionCommand.LockAction;
 import io.omnipaxos.internal.service.session.SessionCommand.NameUpdate;
 import io.omnipaxos.internal.service.session.SessionCommand.Open;
+import io.omnipaxos.internal.service.session.SessionCommand.OpenTickets;
 import io.omnipaxos.internal.service.session.SessionCommand.RecordLock;
 import io.omnipaxos.internal.service.session.SessionCommand.RevokeLock;
 import io.omnipaxos.internal.service.session.SessionCommand.Sweep;
@@ -33,6 +34,7 @@ final class SessionCodec {
     private static final int SWEEP = 5;
     private static final int REVOKE_LOCK = 6;
     private static final int RECORD_LOCK = 7;
+    private static final int OPEN_TICKETS = 8;
 
     private SessionCodec() {}
 
@@ -81,6 +83,10 @@ final class SessionCodec {
                         out, lock.claim(), lock.token(), lock.sinceMillis(), lock.keepUntilMillis(), lock.wallMillis());
                 out.writeBoolean(lock.release());
             }
+            case OpenTickets open -> {
+                out.writeByte(OPEN_TICKETS);
+                writeLongs(out, open.epoch(), open.number());
+            }
             case Sweep sweep -> {
                 out.writeByte(SWEEP);
                 out.writeLong(sweep.wallMillis());
@@ -103,6 +109,7 @@ final class SessionCodec {
                         in.readUTF(),
                         in.readLong(),
                         in.readLong());
+            case OPEN_TICKETS -> new OpenTickets(in.readLong(), in.readLong());
             case SWEEP -> new Sweep(in.readLong());
             case REVOKE_LOCK -> new RevokeLock(in.readUTF(), in.readLong(), in.readLong(), in.readLong());
             case RECORD_LOCK ->

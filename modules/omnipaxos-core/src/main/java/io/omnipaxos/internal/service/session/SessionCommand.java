@@ -32,10 +32,10 @@ public sealed interface SessionCommand {
             implements SessionCommand {}
 
     /**
-     * Enters a lock that is held in a slot, or changes its entry, from feature level 4. A request that the log has granted the
+     * Enters a lock that is held outside the log, or changes its entry, from feature level 4. A request that the log has granted the
      * key has not acted yet, and returns to the head of the queue.
      *
-     * @param claim the slot's claim, under which the log accepts the holder's commands
+     * @param claim the number under which the log accepts the holder's commands
      * @param release whether the lock ends
      */
     record RecordLock(
@@ -50,12 +50,20 @@ public sealed interface SessionCommand {
             boolean release)
             implements SessionCommand {}
 
+    /**
+     * Fixes how the numbers of tickets become tokens, from feature level 5. Only the first command for each epoch has an effect.
+     *
+     * @param epoch the index at which the log continued after the latest restore or loss, or 0
+     * @param number one that the ticket table has drawn in that epoch
+     */
+    record OpenTickets(long epoch, long number) implements SessionCommand {}
+
     /** Frees the keys that were kept until this wall-clock time or earlier. */
     record Sweep(long wallMillis) implements SessionCommand {}
 
     /**
      * Frees a key without a holder, or marks an acquisition as revoked, so that its holder releases it and its key is not kept.
-     * Any process may send it, from feature level 3.
+     * Any process may send it, from feature level 3. It also tells the holder of a ticket that its row is marked.
      *
      * @param token identifies the acquisition
      * @param keepUntilMillis identifies it instead if it has ended and began below level 3, which does not store its token

@@ -30,8 +30,8 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
     public static final int SERVICE_ID = 4;
 
     private static final byte FORMAT = 1;
-    private static final byte LEVEL_3_FORMAT = 2;
-    private static final byte LEVEL_4_FORMAT = 3;
+
+    private static final byte LEVEL_5_FORMAT = 4;
     private static final byte[] NO_RESULT = new byte[0];
     private static final byte[] REVOKED = {1};
 
@@ -53,6 +53,9 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
 
         /** A request has acquired or released a lock, or its acquisition was revoked. */
         default void lockChanged(String key, LockTable.Request request) {}
+
+        /** An acquisition is to be revoked, whether or not the table has it. */
+        default void revocationRequested(String key, long token) {}
 
         /** The whole state was replaced. */
         default void restored() {}
@@ -145,6 +148,7 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
                 names.close(index, close.session());
                 locks.close(index, close.session(), close.wallMillis());
             }
+            case SessionCommand.OpenTickets open -> locks.openTickets(index, open);
             case SessionCommand.Sweep sweep -> locks.sweep(index, sweep.wallMillis());
             case SessionCommand.UpdateLock _,
                     SessionCommand.RecordLock _,
@@ -153,6 +157,7 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
                 // The session has ended.
             }
             case SessionCommand.RevokeLock revoke -> {
+                listener.revocationRequested(revoke.key(), revoke.token());
                 return locks.revoke(index, revoke) ? REVOKED.clone() : NO_RESULT;
             }
         }
@@ -179,7 +184,7 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
     }
 
     private void writeTo(DataOutput out) throws IOException {
-        out.writeByte(locks.isLevel4() ? LEVEL_4_FORMAT : locks.isLevel3() ? LEVEL_3_FORMAT : FORMAT);
+        out.writeByte(FORMAT + locks.level() - Services.SERVICES_LEVEL);
         out.writeLong(tokens.highest());
         out.writeInt(sessions.size());
         for (Session session : sessions.values()) {
@@ -194,7 +199,7 @@ public final class SessionTable implements SessionState, FeatureLevelAware {
     public void restore(InputStream source) throws IOException {
         DataInput in = new DataInputStream(new ByteArrayInputStream(source.readAllBytes()));
         int format = in.readByte();
-        if (format < FORMAT || format > LEVEL_4_FORMAT) {
+        if (format < FORMAT || format > LEVEL_5_FORMAT) {
             throw new IOException("The names and locks have format " + format + ", which needs a newer release");
         }
         Tokens readTokens = new Tokens();

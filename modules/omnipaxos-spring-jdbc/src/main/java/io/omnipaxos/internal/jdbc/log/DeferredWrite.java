@@ -58,10 +58,6 @@ final class DeferredWrite {
         pending = null;
     }
 
-    void sendAlone() {
-        defers = false;
-    }
-
     void write(String statement, Object... values) {
         if (!Thread.currentThread().equals(owner)) {
             writer.accept(statement, values);

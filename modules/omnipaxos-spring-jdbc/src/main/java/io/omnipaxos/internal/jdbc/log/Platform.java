@@ -18,8 +18,8 @@ enum Platform {
      * Applies to the statement's own transaction only, so it also works behind PgBouncer. The commit is flushed, also by a synchronous
      * standby, and the warning about a cancelled wait for that reaches the client.
      */
-    private static final String DURABLE_COMMIT = """
-             RETURNING set_config('client_min_messages', 'warning', true), set_config('synchronous_commit', \
+    static final String DURABLE_COMMIT = """
+            set_config('client_min_messages', 'warning', true), set_config('synchronous_commit', \
             regexp_replace(current_setting('synchronous_commit'), '^(off|local)$', 'on'), true)""";
 
     /** Other databases are refused, because safety depends on how a query is isolated from concurrent writes. */
@@ -69,7 +69,7 @@ enum Platform {
 
     /** Returns a write whose success means that its commit is durable, as far as a statement can ensure that. */
     String durable(String write) {
-        return this == POSTGRESQL ? write + DURABLE_COMMIT : write;
+        return this == POSTGRESQL ? write + " RETURNING " + DURABLE_COMMIT : write;
     }
 
     /**
@@ -111,7 +111,8 @@ enum Platform {
         return "io/omnipaxos/spring/database/schema-" + name().toLowerCase(Locale.ROOT) + ".sql";
     }
 
-    String lockScript() {
-        return script().replace("schema-", "schema-lock-");
+    /** Returns the script of one table or, for {@code initial}, of all. */
+    String script(String name) {
+        return script().replace("schema-", "schema-" + name + "-");
     }
 }

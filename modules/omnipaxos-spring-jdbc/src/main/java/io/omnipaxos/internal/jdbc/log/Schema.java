@@ -63,15 +63,15 @@ final class Schema {
         }
     }
 
-    /** Returns why the lock table cannot be used and what it would gain, or null if it can. */
+    /** Returns why the ticket table cannot be used and what it would gain, or null if it can. */
     @Nullable
-    String prepareLockTable(boolean create) throws SQLException {
-        String name = names.of(Table.LOCK);
+    String prepareTicketTable(boolean create) throws SQLException {
+        String name = names.of(Table.TICKET);
         SQLException failure = prepare(
-                Table.LOCK,
-                statements(platform.lockScript(), names.qualifiedPrefix()).getFirst(),
+                Table.TICKET,
+                statements(platform.script("ticket"), names.qualifiedPrefix()).getFirst(),
                 create);
-        if (failure == null && hasKey(Table.LOCK)) {
+        if (failure == null && hasKey(Table.TICKET)) {
             return null;
         }
         String reason = failure == null
@@ -79,7 +79,17 @@ final class Schema {
                 : String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
         return "Locks take turns in the log, because the table " + name + " cannot be used: " + Sentences.clause(reason)
                 + ". With it, locks on different keys do not wait for each other. Add classpath:"
-                + platform.lockScript() + " to your migrations, and grant SELECT, INSERT, UPDATE and DELETE";
+                + platform.script("ticket") + " to your migrations, and grant SELECT, INSERT, UPDATE and DELETE";
+    }
+
+    /** Returns whether the lock slots of earlier releases can be used. Asks the catalog first, because a server may log a failure. */
+    boolean hasSlots() throws SQLException {
+        return !Queries.tryFirstColumn(
+                                connection,
+                                "SELECT table_name FROM information_schema.tables WHERE table_name = ?",
+                                names.stored(connection.getMetaData(), Table.LOCK))
+                        .isEmpty()
+                && probe(names.of(Table.LOCK)) == null;
     }
 
     /** PostgreSQL's driver would name the fifth query for a key, which fails behind PgBouncer. */
@@ -154,7 +164,7 @@ final class Schema {
     }
 
     private String action(boolean create) throws SQLException {
-        String script = platform.script().replace("schema-", "schema-all-");
+        String script = platform.script("initial");
         StringBuilder action = new StringBuilder(
                 create
                         ? "Run"
@@ -165,7 +175,11 @@ final class Schema {
         statements(script, prefix).forEach(statement -> action.append(statement).append(";\n"));
         String user = connection.getMetaData().getUserName();
         String grantee = platform == Platform.MYSQL ? "'" + user.replaceFirst("@[^@]*$", "") + "'" : "\"" + user + "\"";
-        Stream.concat(Stream.of(Table.values()).map(names::of), Stream.of(FENCING_TABLE))
+        Stream.concat(
+                        Stream.of(Table.values())
+                                .filter(table -> table != Table.LOCK)
+                                .map(names::of),
+                        Stream.of(FENCING_TABLE))
                 .forEach(table ->
                         action.append("GRANT SELECT, INSERT, UPDATE, DELETE ON " + table + " TO " + grantee + ";\n"));
         return action.toString();

@@ -16,6 +16,8 @@ import org.springframework.util.ReflectionUtils;
  */
 final class ServerSidePrepare {
 
+    static final ServerSidePrepare NONE = new ServerSidePrepare(null, false);
+
     private static final String STATEMENT_TYPE = "org.postgresql.PGStatement";
 
     private final @Nullable Method setPrepareThreshold;
@@ -30,7 +32,7 @@ final class ServerSidePrepare {
         Class<?> type = Pools.load(STATEMENT_TYPE);
         try (Statement statement = connection.createStatement()) {
             if (type == null || !statement.isWrapperFor(type)) {
-                return new ServerSidePrepare(null, false);
+                return NONE;
             }
         }
         return Queries.tryFirstColumn(connection, "SELECT pg_backend_pid()")

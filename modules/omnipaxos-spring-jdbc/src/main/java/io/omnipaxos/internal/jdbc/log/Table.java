@@ -11,6 +11,9 @@ enum Table {
     SNAPSHOT("cluster_id, snapshot_position, snapshot_id, part_number"),
 
     /** Optional, and in a script of its own, because migration tools reject a script that has changed. */
+    TICKET("cluster_id, lock_key, place"),
+
+    /** The lock slots of earlier releases. It is only read, and never created. */
     LOCK("cluster_id, slot_number");
 
     static final List<Table> REQUIRED = List.of(CLUSTER, LOG, SESSION, SNAPSHOT);

@@ -5,19 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.core.io.ClassPathResource;
 
 class CompleteScriptTests {
 
     @ParameterizedTest
-    @ValueSource(strings = {"h2", "mysql", "postgresql"})
-    void equalsTheSumOfTheReleasedScripts(String platform) throws IOException {
+    @CsvSource({
+        "initial, ticket, h2",
+        "initial, ticket, mysql",
+        "initial, ticket, postgresql",
+        "all, lock, h2",
+        "all, lock, mysql",
+        "all, lock, postgresql"
+    })
+    void equalsTheSumOfTheReleasedScripts(String complete, String locks, String platform) throws IOException {
         String released = statements("database/schema-" + platform)
-                + statements("database/schema-lock-" + platform)
+                + statements("database/schema-" + locks + "-" + platform)
                 + statements("jdbc/schema-" + platform);
 
-        assertThat(statements("database/schema-all-" + platform)).isEqualToIgnoringWhitespace(released);
+        assertThat(statements("database/schema-" + complete + "-" + platform)).isEqualToIgnoringWhitespace(released);
     }
 
     private static String statements(String script) throws IOException {

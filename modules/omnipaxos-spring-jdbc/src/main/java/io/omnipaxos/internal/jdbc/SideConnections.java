@@ -1,11 +1,11 @@
-package io.omnipaxos.internal.fencing;
+package io.omnipaxos.internal.jdbc;
 
 import io.omnipaxos.internal.concurrent.Daemons;
-import io.omnipaxos.internal.jdbc.DirectSource;
 import io.omnipaxos.internal.prose.Sentences;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +39,7 @@ import org.springframework.jdbc.support.JdbcUtils;
  *       do not count as such proxies.
  * </ul>
  */
-final class SideConnections {
+public final class SideConnections {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SideConnections.class);
 
@@ -52,14 +52,20 @@ final class SideConnections {
     private final Semaphore permits = new Semaphore(SIZE, true);
     private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
     private final AtomicBoolean isEvictionScheduled = new AtomicBoolean();
+    private final long trustedNanos;
     private volatile boolean isClosed;
 
     private record Idle(DataSource pool, Connection connection, long sinceNanos) {}
 
-    /** A connection in use. Closing the loan keeps it only if {@link #keep} was called. */
-    final class Loan implements AutoCloseable {
+    /** @param trusted for how long after its last use a connection is lent without a validation */
+    public SideConnections(Duration trusted) {
+        this.trustedNanos = trusted.toNanos();
+    }
 
-        final Connection connection;
+    /** A connection in use. Closing the loan keeps it only if {@link #keep} was called. */
+    public final class Loan implements AutoCloseable {
+
+        public final Connection connection;
         private final DataSource pool;
         private final boolean hasPermit;
         private boolean isSound;
@@ -70,7 +76,7 @@ final class SideConnections {
             this.hasPermit = hasPermit;
         }
 
-        void keep() {
+        public void keep() {
             isSound = true;
         }
 
@@ -95,8 +101,7 @@ final class SideConnections {
      *
      * @throws SQLTimeoutException if the server neither accepts nor refuses the connection
      */
-    @Nullable
-    Loan borrow(DataSource pool) throws SQLTimeoutException {
+    public @Nullable Loan borrow(DataSource pool) throws SQLTimeoutException {
         boolean hasPermit = awaitPermit();
         Loan loan = null;
         try {
@@ -115,7 +120,7 @@ final class SideConnections {
     }
 
     /** A pooler has no server connection left if all belong to transactions that wait for a side connection. */
-    static SQLException withAdvice(SQLException timeout) {
+    public static SQLException withAdvice(SQLException timeout) {
         return new SQLTimeoutException(
                 "Fencing has timed out on a connection beside the pool, which it uses because this thread may already hold one: "
                         + Sentences.clause(timeout.getMessage())
@@ -126,7 +131,7 @@ final class SideConnections {
                 timeout);
     }
 
-    void close() {
+    public void close() {
         isClosed = true;
         evict(_ -> true);
     }
@@ -143,7 +148,8 @@ final class SideConnections {
     private @Nullable Connection takeOrOpen(DataSource pool) throws SQLException, TimeoutException {
         for (Idle candidate : List.copyOf(idle)) {
             if (Objects.equals(candidate.pool(), pool) && idle.remove(candidate)) {
-                if (candidate.connection().isValid(VALIDATION_SECONDS)) {
+                if (System.nanoTime() - candidate.sinceNanos() < trustedNanos
+                        || candidate.connection().isValid(VALIDATION_SECONDS)) {
                     return candidate.connection();
                 }
                 JdbcUtils.closeConnection(candidate.connection());

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.internal.jdbc.log.LockingReplicas.Replica;
-import io.omnipaxos.internal.slots.Slot;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.LockLostException;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,17 +29,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Slots as the fence of transactions. The keys "Aa" and "BB" share a slot, so the log grants one while the other is held. */
+/** Tickets as the fence of transactions. */
 @Tag("long")
 @Tag("gate")
 @Timeout(120)
-class SlotFenceTests {
+class TicketFenceTests {
 
     @RegisterExtension
     static final PostgresServer SERVER = new PostgresServer();
@@ -48,7 +49,17 @@ class SlotFenceTests {
 
     private final LockingReplicas replicas = new LockingReplicas(SERVER.url(SERVER.administrator()));
     private final Replica replica = replicas.start();
-    private final String slot = replicas.prefix + "lock WHERE slot_number = " + Slot.of("Aa");
+    private final String tickets = "ticket WHERE lock_key <> ''";
+
+    /** The first transaction finds the fencing table. A trigger records the transactions that delete tickets. */
+    @BeforeEach
+    void prepare() {
+        replica.fenced("first", () -> {});
+        replicas.outside.execute("""
+            CREATE TABLE %1$sfreed (); CREATE FUNCTION %1$sfreed() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
+            AS 'BEGIN INSERT INTO %1$sfreed DEFAULT VALUES; RETURN NULL; END';
+            CREATE TRIGGER freed AFTER DELETE ON %1$sticket FOR EACH ROW EXECUTE FUNCTION %1$sfreed()""".formatted(replicas.prefix));
+    }
 
     @AfterEach
     void stop() {
@@ -57,7 +68,7 @@ class SlotFenceTests {
     }
 
     @Test
-    void transactionNeedsNoMarkAndFreesTheSlotWithItsCommit() {
+    void transactionNeedsNoMarkAndDeletesTheTicketWithItsCommit() {
         replica.fenced("Aa", () -> {
             assertThat(replica.jdbc().queryForList("TABLE " + replicas.prefix + "fence"))
                     .isEmpty();
@@ -76,7 +87,7 @@ class SlotFenceTests {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCommit() {
-                    taken.add(replicas.count("lock WHERE claim_id <> 0"));
+                    taken.add(replicas.count(tickets));
                 }
             });
         });
@@ -107,9 +118,9 @@ class SlotFenceTests {
             strings = {
                 "GRANT ALL ON %1$sfence TO %1$stenant",
                 "GRANT SELECT, DELETE, UPDATE (token) ON %1$sfence TO %1$stenant",
-                "GRANT ALL ON %1$sfence, %1$slock TO %1$stenant; ALTER TABLE %1$slock ENABLE ROW LEVEL SECURITY"
+                "GRANT ALL ON %1$sfence, %1$sticket TO %1$stenant; ALTER TABLE %1$sticket ENABLE ROW LEVEL SECURITY"
             })
-    void roleWithoutAccessToTheLockTableKeepsUsingMarks(String grants) {
+    void roleNeedsNoAccessToTheTicketTable(String grants) {
         addTenant(grants);
 
         incrementAsTenant();
@@ -118,14 +129,16 @@ class SlotFenceTests {
     }
 
     @Test
-    void roleThatIsAddedLaterFailsOnceAndNamesTheTable() {
-        replica.fenced("Aa", replica::increment);
-        addTenant("GRANT ALL ON %1$sfence TO %1$stenant");
+    void failureOfTheCommitThatDeletesTheTicketIsThatOfAnyCommit() {
+        replicas.outside.execute(
+                "ALTER TABLE " + replicas.prefix + "counter ADD UNIQUE (amount) DEFERRABLE INITIALLY DEFERRED");
 
-        assertThatThrownBy(this::incrementAsTenant).hasMessageContaining(replicas.prefix + "lock. Grant it");
-        incrementAsTenant();
+        assertThatThrownBy(() -> replica.fenced(
+                        "Aa", () -> replica.jdbc().update("INSERT INTO " + replicas.prefix + "counter VALUES (0)")))
+                .isInstanceOf(DuplicateKeyException.class)
+                .hasMessageContaining("JDBC commit");
 
-        assertThat(replicas.amount()).isEqualTo(2);
+        assertThat(replicas.count(tickets)).isZero();
     }
 
     private void addTenant(String grants) {
@@ -142,13 +155,13 @@ class SlotFenceTests {
 
     private boolean wasFreedWithTheCounter() {
         return replicas.outside.queryForObject(
-                "SELECT claim_id = 0 AND xmin = (SELECT xmin FROM " + replicas.prefix + "counter) FROM " + slot,
+                "SELECT xmin = (SELECT xmin FROM " + replicas.prefix + "counter) FROM " + replicas.prefix + "freed",
                 Boolean.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
-    void transactionCommitsOnlyWhileTheSlotHasItsClaim(String isolation) {
+    void transactionCommitsOnlyWhileItsTicketExists(String isolation) {
         Runnable work = () -> {
             replica.jdbc().execute("SET TRANSACTION ISOLATION LEVEL " + isolation);
             replica.increment();
@@ -157,7 +170,7 @@ class SlotFenceTests {
 
         assertThatThrownBy(() -> replica.fenced("Aa", () -> {
                     work.run();
-                    replicas.outside.update("UPDATE " + replicas.prefix + "lock SET claim_id = 0, holder = ''");
+                    replicas.outside.update("DELETE FROM " + replicas.prefix + tickets);
                 }))
                 .isInstanceOfAny(StaleTokenException.class, LockLostException.class, ConcurrencyFailureException.class);
 
@@ -165,17 +178,15 @@ class SlotFenceTests {
     }
 
     @Test
-    @SuppressWarnings("try")
-    void holderOfASlotReplacesTheMarkOfAFormerHolder() {
+    void holderOfATicketReplacesTheMarkOfAFormerHolder() {
         String marks = replicas.prefix + "fence";
-        try (FencedLock other = replica.lock("BB")) {
-            replica.fenced("Aa", () -> replicas.outside.execute("CREATE TABLE " + marks + "_copy AS TABLE " + marks));
-        }
+        replicas.start()
+                .fenced("Aa", () -> replicas.outside.execute("CREATE TABLE " + marks + "_copy AS TABLE " + marks));
         replicas.outside.execute("INSERT INTO " + marks + " TABLE " + marks + "_copy");
 
         replica.fenced(
                 "Aa",
-                () -> assertThat(replicas.count("fence WHERE token = (SELECT token FROM " + slot + ")"))
+                () -> assertThat(replicas.count("fence WHERE token > (SELECT token FROM " + marks + "_copy)"))
                         .isOne());
     }
 
@@ -189,7 +200,7 @@ class SlotFenceTests {
     }
 
     @Test
-    void routerUsesMarksAlsoWhereTheLockTableIsMissingOrForbidden() {
+    void routerUsesMarksAlsoWhereTheTicketTableIsMissingOrForbidden() {
         String tenant = replicas.prefix + "tenant";
         addTenant("GRANT ALL ON %1$sfence TO %1$stenant; ALTER ROLE %1$stenant LOGIN");
         replicas.outside.execute("CREATE DATABASE " + tenant);
@@ -205,38 +216,8 @@ class SlotFenceTests {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void holderOfAMarkWaitsWhileTheSlotHasItsKey(boolean mayRoute) throws SQLException {
-        Replica replica = mayRoute ? startWithRouter() : this.replica;
-        replica.fenced("first", () -> {});
-        FencedLock other = replica.lock("BB");
-        CompletableFuture<Void> call;
-        try (Connection blocker = SERVER.connect();
-                Statement statement = blocker.createStatement()) {
-            blocker.setAutoCommit(false);
-            statement.execute("LOCK TABLE " + replicas.prefix + "fence");
-            call = CompletableFuture.runAsync(
-                    () -> replica.fenced(
-                            "Aa",
-                            () -> assertThat(replicas.count("lock WHERE claim_id <> 0"))
-                                    .isZero()),
-                    task -> new Thread(task).start());
-            await().until(() -> hasSession("wait_event = 'relation'"));
-            // As if a failover had undone the release of a former holder.
-            statement.execute("UPDATE " + replicas.prefix
-                    + "lock SET holder = overlay(holder PLACING '\\x00410061' FROM 18) WHERE claim_id <> 0");
-            blocker.commit();
-        }
-        await().until(() -> hasSession("query LIKE 'SELECT claim_id%'"));
-
-        other.close();
-
-        call.join();
-    }
-
     @Test
-    void inheritedTaskBeginsNoTransactionDuringTheCommitThatFreesTheSlot() throws SQLException {
+    void inheritedTaskBeginsNoTransactionDuringTheCommitThatDeletesTheTicket() throws SQLException {
         String counter = replicas.prefix + "counter";
         replicas.outside.execute("CREATE FUNCTION " + counter + "_waits() RETURNS trigger LANGUAGE plpgsql"
                 + " AS 'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END'");
@@ -272,24 +253,24 @@ class SlotFenceTests {
     }
 
     @Test
-    void lockedSlotDelaysNeitherRenewalsNorOtherKeys() throws SQLException {
+    void lockedTicketDelaysNeitherRenewalsNorOtherKeys() throws SQLException {
         FencedLock held = replica.lock("Aa");
         String renewals = "SELECT renewal_counter FROM " + replicas.prefix + "session";
         CompletableFuture<Boolean> released;
         try (Connection blocker = SERVER.connect();
                 Statement statement = blocker.createStatement()) {
             blocker.setAutoCommit(false);
-            statement.execute("SELECT 1 FROM " + slot + " FOR SHARE");
+            statement.execute("SELECT 1 FROM " + replicas.prefix + tickets + " FOR SHARE");
 
             released = held.release();
             replica.fenced("BB", replica::increment);
             long counter = replicas.outside.queryForObject(renewals, Long.class);
             await().until(() -> replicas.outside.queryForObject(renewals, Long.class) > counter);
-            assertThat(replicas.count("lock WHERE claim_id <> 0")).isOne();
+            assertThat(replicas.count(tickets)).isOne();
         }
 
         released.join();
-        await().until(() -> replicas.count("lock WHERE claim_id <> 0") == 0);
+        await().until(() -> replicas.count(tickets) == 0);
         assertThat(replica.coordinator().status().sessionsLost()).isZero();
     }
 }

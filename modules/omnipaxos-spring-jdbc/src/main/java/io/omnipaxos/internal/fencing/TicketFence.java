@@ -1,0 +1,52 @@
+package io.omnipaxos.internal.fencing;
+
+import io.omnipaxos.internal.fencing.FenceRows.Mark;
+import io.omnipaxos.internal.jdbc.log.JdbcTickets;
+import io.omnipaxos.internal.tickets.HeldTicket;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ticket of a lock as the fence of the transactions in the cluster's own database. A successor can take the key only once that row is
+ * deleted, so no mark is needed. See rule 8 in the README of {@code omnipaxos-core}.
+ */
+public record TicketFence(HeldTicket ticket, JdbcTickets tickets) {
+
+    /** Returns what stands for a mark, or null if a former holder may have left one. Its transactions would not verify their ticket. */
+    @Nullable
+    Mark inPlaceOfMark(long token) {
+        return ticket.isUnmarked() ? new Mark(token, ticket.claim()) : null;
+    }
+
+    /** Lets the later takes find out whether their keys have marks. A dirty read could miss one whose deletion is not committed. */
+    void lookForMarks(JdbcRows marks, String clusterId) throws SQLException {
+        if (!tickets.looksForMarks() && marks.isolation() != Connection.TRANSACTION_READ_UNCOMMITTED) {
+            tickets.lookForMarks(
+                    marks.inSchemaOf(marks.connection()).table(),
+                    key -> Resource.of(clusterId, Resource.Kind.LOCK, key).id());
+        }
+    }
+
+    /**
+     * Verifies the ticket within the transaction that is about to commit, and keeps others from deleting it until then.
+     *
+     * @param frees whether the commit deletes it
+     * @param mayCommit whether the same round trip may commit
+     */
+    boolean verify(JdbcRows marks, boolean frees, boolean mayCommit) throws SQLException {
+        JdbcRows rows = marks.ofTable(tickets.name());
+        Object[] values = tickets.valuesOf(ticket.key(), ticket.claim(), frees ? ticket.place() : 0);
+        String from = " FROM " + rows.table() + JdbcTickets.OF_REQUEST;
+        if (rows.dialect() != SqlDialect.POSTGRESQL) {
+            return frees
+                    ? rows.update("DELETE" + from, values) == (ticket.place() == 0 ? 1 : 2)
+                    : !rows.query("SELECT 1" + from + rows.dialect().lockingRead, _ -> true, values)
+                            .isEmpty();
+        }
+        // A stronger lock would fail if a forced release or a new time has updated the row since the transaction's
+        // snapshot.
+        String found = frees ? "DELETE" + from + " RETURNING place" : "SELECT place" + from + " FOR KEY SHARE";
+        return rows.verify(found, "place = 0", mayCommit, values);
+    }
+}
