@@ -55,11 +55,6 @@ class LockTableProgram extends Program {
 
         assertThat(entries("shipped")).containsExactly("1", "1");
         assertThat(awaitEntries("notified", 2)).containsExactly("1", "1");
-        if (cluster.isDatabaseMode()) {
-            assertThat(cluster.sql().queryForObject("select max(token) from omnipaxos_lock", Long.class))
-                    .as("the lock table is in use")
-                    .isPositive();
-        }
     }
 
     @Application

@@ -109,21 +109,21 @@ enum Fault {
     },
 
     /**
-     * The nodes begin at feature level 3, and a rolling update raises it to that of lock slots. Those of a release are updated
+     * The nodes begin at feature level 3, and a rolling update raises it to that of tickets. Those of a release are updated
      * and rolled back before that. Has no effect the next time.
      */
     LOCK_SWITCH(POSTGRESQL, MARIADB, EXTERNAL) {
         @Override
         void inject(Run run) throws IOException {
-            RollingUpdate.switchToSlots(run);
+            RollingUpdate.switchToTickets(run, false);
         }
     },
 
-    /** Updates a recorded release that already uses lock slots to the current version. The next time, it first rolls back. */
+    /** As {@link #LOCK_SWITCH}, from a recorded release that holds locks in slots. */
     LOCK_UPDATE(POSTGRESQL, MARIADB, EXTERNAL) {
         @Override
         void inject(Run run) throws IOException {
-            RollingUpdate.updateWithSlots(run);
+            RollingUpdate.switchToTickets(run, true);
         }
     },
 

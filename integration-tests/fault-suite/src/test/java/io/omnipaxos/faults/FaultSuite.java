@@ -98,6 +98,9 @@ public final class FaultSuite {
         }
         if (settings.faults().contains(Fault.LOCK_SWITCH)) {
             cluster.setFeatureLevel(Services.OPERATIONS_LEVEL);
+        } else if (settings.release() != null) {
+            // A rollback needs a level that the release supports.
+            cluster.setFeatureLevel(Services.LOCK_SLOTS_LEVEL);
         }
         if (settings.suspending()) {
             cluster.useSuspendingRelay();

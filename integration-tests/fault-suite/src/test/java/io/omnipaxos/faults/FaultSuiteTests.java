@@ -164,11 +164,11 @@ class FaultSuiteTests {
     }
 
     @Test
-    void previousReleaseIsUpdatedAndRolledBackBeforeTheSwitchToLockSlots() throws IOException {
+    void previousReleaseIsUpdatedAndRolledBackBeforeTheSwitchToTickets() throws IOException {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         String release = Releases.directory().toString();
 
-        run(Map.of("target", "postgresql", "seed", "4", "kinds", "lock-switch", "release", release, "keys", "true"));
+        run(Map.of("target", "postgresql", "seed", "4", "kinds", "lock-update", "release", release, "keys", "true"));
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.omnipaxos.faults;
 
 import io.omnipaxos.faults.cluster.Node;
 import io.omnipaxos.faults.cluster.Release;
-import io.omnipaxos.faults.cluster.Target;
 import io.omnipaxos.faults.history.Event.Kind;
 import io.omnipaxos.faults.workload.SparseLocks;
 import io.omnipaxos.internal.apply.Services;
@@ -10,7 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Restarts the nodes in turn. In embedded mode, it also kills one in each state with two releases. */
+/** Restarts the nodes in turn. It also kills one in each state with two releases. */
 final class RollingUpdate {
 
     private RollingUpdate() {}
@@ -28,31 +27,26 @@ final class RollingUpdate {
         }
     }
 
-    static void switchToSlots(Run run) throws IOException {
-        if (run.cluster().hasUsedSlots()) {
+    /** Updates a recorded release, rolls it back, and then switches to tickets. The nodes stay on the current version. */
+    static void switchToTickets(Run run, boolean fromSlots) throws IOException {
+        if (run.cluster().hasUsedTickets()) {
             return;
+        }
+        if (fromSlots) {
+            run.awaitHistory("a lock is granted in a slot", _ -> run.cluster().hasUsedSlots());
         }
         if (!run.firstRelease().equals(Release.current())) {
             roll(run, Release.current(), run.cluster().newVersion());
+            awaitLockWork(run);
             roll(run, run.firstRelease(), run.cluster().nodes().get(0).previousVersion());
         }
-        run.cluster().setFeatureLevel(Services.LOCK_SLOTS_LEVEL);
+        run.cluster().setFeatureLevel(Services.TICKETS_LEVEL);
         roll(run, Release.current(), run.cluster().newVersion());
-        awaitLockWork(run);
-    }
-
-    /** Leaves the nodes on the current version, so that later faults strike the updated cluster. */
-    static void updateWithSlots(Run run) throws IOException {
-        if (!run.cluster().nodes().get(0).release().equals(run.firstRelease())) {
-            roll(run, run.firstRelease(), run.cluster().nodes().get(0).previousVersion());
-        }
-        awaitLockWork(run);
-        roll(run, Release.current(), run.cluster().newVersion());
+        run.awaitHistory("the cluster uses tickets", _ -> run.cluster().hasUsedTickets());
         awaitLockWork(run);
     }
 
     private static void awaitLockWork(Run run) {
-        run.awaitHistory("a lock is granted in a slot", history -> run.cluster().hasUsedSlots());
         run.awaitEvent(
                 "a transaction commits under a lock",
                 System.nanoTime(),
@@ -66,16 +60,15 @@ final class RollingUpdate {
             node.switchVersion(version);
             run.start(List.of(node));
             run.awaitProgress();
-            if (hasPeersOfTwoReleases(run)) {
+            if (hasTwoReleases(run)) {
                 run.killAndRestart(run.victim());
                 run.awaitProgress();
             }
         }
     }
 
-    private static boolean hasPeersOfTwoReleases(Run run) {
-        return run.cluster().target() == Target.EMBEDDED
-                && run.cluster().nodes().stream().map(Node::release).distinct().count() > 1;
+    private static boolean hasTwoReleases(Run run) {
+        return run.cluster().nodes().stream().map(Node::release).distinct().count() > 1;
     }
 
     /** The leader's place changes with each update. It begins in the middle, where either version can succeed it. */

@@ -126,8 +126,8 @@ class R2dbcTests @Autowired constructor(
 
     @Test
     fun `the first read of a token needs no write to the log`() {
-        val slots = "select slot_number from omnipaxos_lock where claim_id <> 0"
-        await("locks in slots").until { locks.tryLock("probe").orElseThrow().use { server.query(slots).isNotEmpty() } }
+        val tickets = "select place from omnipaxos_ticket where session_id <> 0"
+        await("tickets").until { locks.tryLock("probe").orElseThrow().use { server.query(tickets).isNotEmpty() } }
         val entered = CompletableFuture<Unit>()
         val logBlocked = CompletableFuture<Unit>()
         val token = CompletableFuture<Long>()

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param level the committed feature level, as far as this node has applied the log
  * @param own the release of this node
  * @param peers by pid; a node is missing if it is unreachable
- * @param message why the lock table is not in use yet, or null
+ * @param message why the ticket table is not in use yet, or null
  */
 public record FeatureStatus(
         int level,

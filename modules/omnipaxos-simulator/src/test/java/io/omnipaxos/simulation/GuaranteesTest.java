@@ -78,8 +78,8 @@ class GuaranteesTest {
                     Mutation.SESSION_LOCK_HELD_WITHOUT_A_LEASE),
             simulated(
                     "The token of a lock is above",
-                    "A token that a holder reads is unique, and above all that were read before its request.",
-                    Mutation.SLOT_TOKEN_VISIBLE_WITHOUT_A_DRAW),
+                    "A token is unique, and above all that were granted before its request or its predecessor's release.",
+                    Mutation.TICKET_TOKEN_IS_THE_NUMBER_OF_THE_WAITER),
             simulated(
                     "A command made under a name",
                     "An applied write has all its tokens in the model, and a holder's write is never rejected.",
@@ -140,10 +140,10 @@ class GuaranteesTest {
                     "DatabaseSimulationTest",
                     "FaultSuiteTests"),
             tested(
-                    "With the lock table",
-                    "Random scenarios with slots, and one contract on every database.",
+                    "With the ticket table",
+                    "Random scenarios with tickets, and one contract on every database.",
                     "LockSimulationTest",
-                    "SlotLocksTest",
+                    "TicketLocksTest",
                     "FencedLocksTests"),
             tested(
                     "If commits are lost",

@@ -41,9 +41,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  *   <li>An uncommitted suffix that is kept in the next configuration ({@code ReplicaLogTest}).
  *   <li>In database mode, within 3,000 seeds: a session that is closed before the deletion of its row is confirmed,
  *       and a row that is deleted despite a renewal after the last poll ({@code SessionWatchTest}).
- *   <li>With lock slots, within 3,000 seeds: a view that counts for the log's holder although a record of a closed
- *       session is pending. That holder would lose its lock. Also a drawn token that is not recorded at once, for which
- *       the release or the end of the session compensates ({@code LockTokensTest}).
  * </ul>
  */
 @QuietNodes

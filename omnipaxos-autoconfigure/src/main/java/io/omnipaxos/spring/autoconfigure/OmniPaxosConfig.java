@@ -58,8 +58,8 @@ import org.springframework.validation.Validator;
  * @param singleNode Whether this node may run without peers. Such a node always leads, so several of them all run leader-only work. True
  *     confirms a single instance, and false fails startup. Defaults to false in a deployed process, which runs on a cloud platform or was
  *     started by a container runtime or service manager. Tests and other processes may run alone, with the health detail singleNode.
- * @param featureLevel Highest feature level to which this node raises the stored data: 3 or 4. With 3, locks do not use the lock
- *     table. Defaults to the highest level that the node can use.
+ * @param featureLevel Highest feature level to which this node raises the stored data: 3, 4 or 5. Below 5, locks do not use the
+ *     ticket table. Defaults to the highest level that the node can use.
  * @param bootstrap Whether a node with an empty storage may create an empty cluster, once all members have responded.
  * @param recovery Restore from a backup, and quorum recovery.
  * @param mode Where the log is kept: on the nodes themselves, or in the database of the application.
@@ -217,7 +217,8 @@ public record OmniPaxosConfig(
      * Limits of fenced locks.
      *
      * @param maxKeyLength Maximum number of characters in a lock key or in the name of a leadership, up to 4096.
-     * @param maxLocks Number of taken locks in the cluster at which this node rejects further keys. Unless it is set, locks are also
+     * @param maxLocks Number of taken locks in the cluster at which this node rejects further keys. With the ticket table, only
+     *     its own locks count. Unless it is set, locks are also
      *     limited by the heap budget, and to a quarter of the maximum heap size, at 500 bytes per lock, 8 per key character and 200 per
      *     waiter.
      * @param maxWaiters Maximum number of unfinished lock requests of this node.

@@ -20,7 +20,7 @@ final class DatabaseRows {
             List.of("omnipaxos_cluster", "omnipaxos_session", "omnipaxos_snapshot", "omnipaxos_log");
 
     static final List<String> LOG_AND_LOCK_TABLES =
-            Stream.concat(LOG_TABLES.stream(), Stream.of("omnipaxos_lock")).toList();
+            Stream.concat(LOG_TABLES.stream(), Stream.of("omnipaxos_ticket")).toList();
 
     private DatabaseRows() {}
 

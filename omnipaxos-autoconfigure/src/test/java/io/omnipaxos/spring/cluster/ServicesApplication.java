@@ -87,7 +87,7 @@ final class ServicesApplication implements AutoCloseable {
         named().run(token -> notes().put(stage + ", fenced by the name", ""));
         lock("held " + stage);
         lock("released " + stage).close();
-        // A lock in the lock table enters the log with its first fenced write.
+        // A lock in the ticket table enters the log with its first fenced write.
         Admission.Scope bound = lock("bound " + stage).bind();
         try (bound) {
             notes().put(stage + ", fenced by a lock", "");

@@ -144,10 +144,20 @@ public final class Cluster implements AutoCloseable {
         set("omnipaxos.feature-level", level);
     }
 
-    /** Returns whether a lock was ever granted in a slot. */
+    /** Returns whether a lock was ever granted in a slot, as the earlier release does. */
     public boolean hasUsedSlots() {
-        String table = database.tables().prefix() + "lock";
-        return database.jdbc().queryForObject("SELECT COUNT(*) FROM " + table + " WHERE token > 0", Long.class) > 0;
+        return hasRows("lock WHERE token > 0");
+    }
+
+    public boolean hasUsedTickets() {
+        return hasRows("ticket");
+    }
+
+    private boolean hasRows(String source) {
+        return database.jdbc()
+                        .queryForObject(
+                                "SELECT COUNT(*) FROM " + database.tables().prefix() + source, Long.class)
+                > 0;
     }
 
     public void useSuspendingRelay() {

@@ -21,7 +21,7 @@ public record Tables(String platform, String prefix) {
     }
 
     public List<String> withKeys() {
-        return Stream.of("cluster", "log", "session", "snapshot", "lock", "fence", "claim", "counter")
+        return Stream.of("cluster", "log", "session", "snapshot", "lock", "ticket", "fence", "claim", "counter")
                 .map(table -> prefix + table)
                 .toList();
     }
@@ -31,6 +31,7 @@ public record Tables(String platform, String prefix) {
         return Stream.of(
                         release.statements("database/schema-" + platform + ".sql", prefix),
                         release.statements("database/schema-lock-" + platform + ".sql", prefix),
+                        Release.current().statements("database/schema-ticket-" + platform + ".sql", prefix),
                         release.statements("jdbc/schema-" + platform + ".sql", prefix),
                         FencedCounter.schema(prefix),
                         Effects.schema(prefix),

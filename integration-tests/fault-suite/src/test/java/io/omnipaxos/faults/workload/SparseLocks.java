@@ -16,8 +16,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * Uses a few keys that are mostly free, so that they move between lock slots and the log. Its transactions use the library's own
- * pool, where a slot can be their fence. Faults exhaust that pool, so only the switch to slots requires its progress.
+ * Uses a few keys that are mostly free, so that an earlier release moves them between its lock slots and the log. Its transactions use the
+ * library's own pool, where a ticket can be their fence. Faults exhaust that pool, so only the switch to tickets requires its progress.
  */
 public final class SparseLocks implements Workload.Step {
 

@@ -53,6 +53,7 @@ final class Locks implements FencedLocks, Orphans {
     final Object monitor;
     final Fences fences;
     final LockLimit limit;
+    final OrphanedKeys orphans = new OrphanedKeys();
     final LogLocks log = new LogLocks(this);
 
     private final Coordinator coordinator;
@@ -477,6 +478,7 @@ final class Locks implements FencedLocks, Orphans {
     void tick(Attachment current) {
         sendUnsent();
         unreleased.keySet().stream().limit(RELEASES_PER_TICK).toList().forEach(this::repeatReleases);
+        orphans.tick(current, table());
         protocols().forEach(protocol -> protocol.tick(current));
     }
 

@@ -105,7 +105,7 @@ final class LogClaim extends Claim {
 
     @Override
     void shortenKeep() {
-        log.orphans.add(key, lastLoggedToken, keepUntilMillis);
+        locks.orphans.add(key, lastLoggedToken, keepUntilMillis);
     }
 
     @Override

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class LogLocks implements LockProtocol {
 
     final GrantPolling polling;
-    final OrphanedKeys orphans = new OrphanedKeys();
 
     private final Locks locks;
     private boolean sweeping;
@@ -61,7 +60,7 @@ final class LogLocks implements LockProtocol {
 
     @Override
     public void tick(Attachment attachment) {
-        orphans.tick(attachment, locks.table());
+
         long now = attachment.wallMillis();
         if (!sweeping && locks.session() != null && locks.table().needsSweep(now)) {
             sweeping = true;

@@ -70,6 +70,7 @@ final class Ticket extends Claim implements HeldTicket {
 
     // once it is granted
     private boolean isInLog;
+    private boolean hasCommands;
     private boolean wasKept;
     private volatile boolean isFreeing;
     private boolean isFreed;
@@ -396,6 +397,9 @@ final class Ticket extends Claim implements HeldTicket {
     void left(State former) {
         if (former == State.REQUESTED && state() == State.HELD) {
             tickets.granted(this);
+            if (wasKept) {
+                enterInLog();
+            }
         }
         if (former == State.REQUESTED && numberInQueue != 0) {
             tickets.queues.remove(this);
@@ -416,13 +420,19 @@ final class Ticket extends Claim implements HeldTicket {
     long assignmentForCommand() {
         synchronized (locks.monitor) {
             if (isHolding() && locks.table().token(key, request) == 0) {
-                isInLog = true;
-                var _ = session.attachment.append(record(false));
+                enterInLog();
             }
+            hasCommands |= isHolding();
             return claim;
         }
     }
 
+    private void enterInLog() {
+        isInLog = true;
+        var _ = session.attachment.append(record(false));
+    }
+
+    /** A backup has only the log, so that learns of a kept key too. */
     private SessionCommand record(boolean release) {
         return new SessionCommand.RecordLock(
                 request.session(),
@@ -431,7 +441,7 @@ final class Ticket extends Claim implements HeldTicket {
                 claim,
                 fencingToken(),
                 sinceMillis,
-                0,
+                keepUntilMillis,
                 session.attachment.wallMillis(),
                 release);
     }
@@ -448,6 +458,7 @@ final class Ticket extends Claim implements HeldTicket {
         }
         CompletableFuture<Boolean> committed = new CompletableFuture<>();
         wasKept = true;
+        enterInLog();
         keeps.add(committed);
         sendKeeps();
         return committed;
@@ -477,6 +488,7 @@ final class Ticket extends Claim implements HeldTicket {
         TicketRow own = held;
         long time = keepUntilMillis;
         if (own != null && (wasKept || own.keepUntilMillis() != 0)) {
+            locks.orphans.add(key, fencingToken(), time);
             statements.run(null, table -> table.keep(own, own.session(), time), _ -> {}, _ -> {
                 var _ = session.attachment.later(MAX_POLL_NANOS, this::shortenKeep);
             });
@@ -518,7 +530,7 @@ final class Ticket extends Claim implements HeldTicket {
             } else {
                 isBusy = false;
                 isInLog = false;
-                watermark = appended.join().index();
+                watermark = hasCommands ? appended.join().index() : 0;
                 sendRelease();
             }
         });

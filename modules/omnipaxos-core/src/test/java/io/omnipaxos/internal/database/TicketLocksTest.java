@@ -4,11 +4,16 @@ import static io.omnipaxos.internal.database.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnipaxos.QuietNodes;
+import io.omnipaxos.backup.Backup;
 import io.omnipaxos.internal.coordination.LockRelease;
 import io.omnipaxos.internal.coordination.LockStatus;
 import io.omnipaxos.internal.database.SimulatedCluster.Instance;
 import io.omnipaxos.internal.tickets.TicketRow;
 import io.omnipaxos.lock.FencedLock;
+import io.omnipaxos.node.BootstrapSettings;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -258,6 +263,32 @@ class TicketLocksTest extends DatabaseLocksTest {
         release(granted(call));
 
         assertThat(granted(request(1, "key")).isHeld()).isTrue();
+    }
+
+    @Test
+    void keptKeyOutlastsTheRestoreOfABackup() throws IOException {
+        start(1);
+        CompletableFuture<Optional<FencedLock>> call = acquire(0, "kept", Duration.ZERO, inSeconds(3600));
+        cluster.time.pass(0);
+        release(granted(call));
+        CompletableFuture<Backup> backup = cluster.replicas.getFirst().node.backup();
+        cluster.time.pass(SECOND);
+        byte[] file;
+        try (InputStream content = backup.join().open()) {
+            file = content.readAllBytes();
+        }
+
+        cluster.replicas.getFirst().kill();
+        cluster.tables = new MemoryTables();
+        cluster.bootstrap = new BootstrapSettings(true, 10, () -> new ByteArrayInputStream(file), null, 0, true);
+        cluster.start(0);
+        cluster.time.pass(5 * SECOND);
+        CompletableFuture<Optional<FencedLock>> kept = request(1, "kept");
+        CompletableFuture<Optional<FencedLock>> other = request(1, "other");
+        cluster.time.pass(5 * SECOND);
+
+        assertThat(kept).isNotDone();
+        assertThat(granted(other).fencingToken()).isGreaterThan(granted(call).fencingToken());
     }
 
     @Test

@@ -94,7 +94,7 @@ public record NodeDescription(
     /**
      * The feature level.
      *
-     * @param message why the lock table is not in use yet, or null
+     * @param message why the ticket table is not in use yet, or null
      */
     @Description
     public record FeatureLevelDescription(

@@ -33,8 +33,9 @@
  *
  * <h2>Cost</h2>
  *
- * <p>Each transaction takes one query before it and one within it. A new leader adds an update, and each lock an insert
- * and a delete. A job doubles the two queries, because it also checks a row of its own, and adds two queries, an insert
+ * <p>Each transaction takes one query within it, and one before it unless this process has already checked the leadership's mark. A new
+ * leader adds an update, and each lock without a {@linkplain io.omnipaxos.internal.fencing.TicketFence ticket} an insert and a
+ * delete. A job doubles the two queries, because it also checks a row of its own, and adds two queries, an insert
  * and a delete for each run. On PostgreSQL, a run has two more queries for the server's settings and for
  * {@linkplain io.omnipaxos.internal.fencing.RowAddresses serializable transactions}, and five more statements if it is one. Each
  * of its transactions also sets and restores its {@linkplain io.omnipaxos.internal.fencing.SessionNames name}. On MariaDB and MySQL, a

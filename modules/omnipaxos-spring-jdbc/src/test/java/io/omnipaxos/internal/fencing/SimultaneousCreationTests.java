@@ -31,7 +31,7 @@ class SimultaneousCreationTests {
         startTogether(source -> {
             LogDatabase database = new LogDatabase(source, "omnipaxos_", SchemaInitialization.ALWAYS, "app");
             try (LogTables tables = database.open("app", "app", true, true, Duration.ofSeconds(10))) {
-                assertThat(tables.slots()).isNotNull();
+                assertThat(tables.tickets()).isNotNull();
             }
         });
     }

@@ -68,7 +68,7 @@ class H2DatabaseModeTests extends DatabaseModeContract {
         String script = "io/omnipaxos/spring/database/schema-initial-h2.sql";
         assertThat(faultOf("omnipaxos.database.initialize-schema=never").action())
                 .contains(script, "CREATE TABLE IF NOT EXISTS " + prefix + "log")
-                .contains("EXISTS " + prefix + "lock", "EXISTS omnipaxos_fence");
+                .contains("EXISTS " + prefix + "ticket", "EXISTS omnipaxos_fence");
 
         new ResourceDatabasePopulator(new ClassPathResource(script)).execute(dataSource);
         Instance migrated = start(
