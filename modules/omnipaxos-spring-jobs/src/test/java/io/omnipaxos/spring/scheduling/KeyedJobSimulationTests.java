@@ -76,6 +76,16 @@ class KeyedJobSimulationTests {
     }
 
     @Test
+    void theResultOfARunDoesNotWaitForTheNextTick() {
+        keys.put(every("a", 10));
+        keys.node();
+
+        keys.pass("10s");
+
+        assertThat(keys.record("a").runs()).extracting(RunRecord::outcome).containsExactly(RunRecord.Outcome.SUCCEEDED);
+    }
+
+    @Test
     void aNewCronKeyBeginsWhenItIsListedEvenIfItsNameComesLater() {
         keys.put(every("a", 10));
         Node node = keys.node();
