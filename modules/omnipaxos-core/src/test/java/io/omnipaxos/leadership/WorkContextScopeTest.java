@@ -62,6 +62,15 @@ class WorkContextScopeTest {
     }
 
     @Test
+    void theEmptyContextEndsAScopeThatWasLeftOpenWithinIt() {
+        try (Admission.Scope _ = WorkContext.empty().bind()) {
+            Admission.Scope _ = key.bind("left open");
+        }
+
+        assertThat(WorkContext.current().isEmpty()).isTrue();
+    }
+
+    @Test
     void aWholeContextThatClosesElsewhereIsRestoredOnItsThread() {
         Admission.Scope own = key.bind("own");
         Admission.Scope replaced = WorkContext.empty().bind();

@@ -46,8 +46,8 @@ final class JobAssessor {
     /** Called with each tick. Returns whether the job has a timer that is not cancelled. */
     boolean observe() {
         rule.observe();
-        List<JobTimer> active =
-                timers.stream().filter(timer -> !timer.isCancelled()).toList();
+        List<JobTimer> active = new ArrayList<>(timers);
+        active.removeIf(JobTimer::isCancelled);
         if (!active.isEmpty()) {
             watched = active;
         }
