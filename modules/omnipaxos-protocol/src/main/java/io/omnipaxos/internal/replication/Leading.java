@@ -30,8 +30,8 @@ final class Leading implements Phase {
     /** The shortest interval between entries to a follower that the write quorum does not need. */
     private static final long BATCH_NANOS = 5_000_000;
 
-    /** A batch of this many entries gains nothing by growing further. */
-    private static final long BATCH_ENTRIES = 128;
+    /** More than that interval collects under load. A follower that lacks this many entries gets them without a pause. */
+    private static final long BATCH_ENTRIES = 4096;
 
     private final SequencePaxos paxos;
     private final ReplicaLog log;

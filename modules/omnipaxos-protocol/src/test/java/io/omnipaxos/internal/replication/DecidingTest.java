@@ -196,6 +196,20 @@ class DecidingTest {
     }
 
     @Test
+    void aFollowerOutsideTheWriteQuorumGetsOnlyALargeBacklogEarly() {
+        ReplicaFixture leader = leaderWithNode2Ahead();
+
+        for (int unsent = 1; unsent < 4096; unsent++) {
+            leader.propose("b");
+            leader.receive(2, new Accepted(ballot(1, 1), 2 + unsent));
+        }
+        assertThat(leader.sentTo(3, AcceptDecide.class)).isEmpty();
+
+        leader.propose("c");
+        assertThat(leader.sentTo(3, AcceptDecide.class)).isNotEmpty();
+    }
+
+    @Test
     void aFollowerGetsItsOwnCommandAtOnce() {
         ReplicaFixture leader = leaderWithNode2Ahead();
 
