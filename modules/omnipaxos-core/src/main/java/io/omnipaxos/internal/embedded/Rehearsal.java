@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.embedded;
 
+import io.omnipaxos.cluster.Ballot;
 import io.omnipaxos.cluster.ClusterConfiguration;
 import io.omnipaxos.cluster.Quorums;
 import io.omnipaxos.effect.ClockReading;
@@ -7,27 +8,43 @@ import io.omnipaxos.effect.Effects;
 import io.omnipaxos.effect.Notice;
 import io.omnipaxos.effect.WriteBatch;
 import io.omnipaxos.internal.cbor.CborWriter;
+import io.omnipaxos.internal.concurrent.SerialExecutor;
+import io.omnipaxos.internal.directory.NodeDirectory;
 import io.omnipaxos.internal.identity.BootstrapRules;
+import io.omnipaxos.internal.tenure.Grantor;
+import io.omnipaxos.internal.tenure.LeadershipContext;
+import io.omnipaxos.internal.tenure.LocalLeadership;
+import io.omnipaxos.internal.tenure.Observations;
 import io.omnipaxos.internal.wire.MessageReader;
 import io.omnipaxos.internal.wire.MessageWriter;
 import io.omnipaxos.internal.workload.Workload;
+import io.omnipaxos.leadership.Leader;
+import io.omnipaxos.leadership.LeadershipListener;
+import io.omnipaxos.leadership.Tenure;
 import io.omnipaxos.log.Command;
 import io.omnipaxos.log.ProposalId;
 import io.omnipaxos.message.Envelope;
 import io.omnipaxos.message.Message;
 import io.omnipaxos.node.ElectionAlgorithm;
+import io.omnipaxos.node.NodeObserver;
 import io.omnipaxos.node.NodeSettings;
 import io.omnipaxos.replica.Input;
 import io.omnipaxos.replica.Replica;
 import io.omnipaxos.storage.memory.MemoryStorage;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
 /**
  * JVM warm-up for leader changes. The first handover of a process takes about ten times as long as later ones, because it
  * loads classes while no node leads. This task runs twenty handovers among three replicas in memory, once after startup.
- * It shares no state with the real node and uses neither disk nor network.
+ * They include the steps of {@link LocalLeadership}, which hold up commits because they run on the loop.
+ * The task shares no state with the real node, calls no application code, and uses neither disk nor network.
  */
 final class Rehearsal implements Runnable {
 
@@ -83,10 +100,11 @@ final class Rehearsal implements Runnable {
         actors.get((int) envelope.to() - 1).step(new Input.Received(received, now));
     }
 
-    private final class Actor {
+    private final class Actor implements Grantor, SerialExecutor {
         private final long pid;
         private final MemoryStorage storage = new MemoryStorage();
         private final Replica replica;
+        private final LocalLeadership leadership = new LocalLeadership("", () -> now, this);
         private long applied;
 
         Actor(NodeSettings settings) {
@@ -94,6 +112,11 @@ final class Rehearsal implements Runnable {
             storage.write(WriteBatch.bootCounter(1));
             replica = ReplicaStepper.replica(
                     settings, BootstrapRules.IMMEDIATE, storage, ElectionAlgorithm.BALLOT, Workload.NONE, now);
+            Executor inline = Runnable::run;
+            NodeObserver observer = new Observations(List.of(new NodeObserver() {}), inline);
+            leadership.start(new LeadershipContext(
+                    settings, this, inline, inline, observer, (_, _) -> {}, NodeDirectory.NONE, () -> true));
+            var _ = leadership.addListener(LeadershipListener.NONE);
         }
 
         void step(Input input) {
@@ -115,14 +138,55 @@ final class Rehearsal implements Runnable {
         }
 
         private void act(Notice notice) {
-            if (notice instanceof Notice.Granted) {
+            if (notice instanceof Notice.Granted(Ballot ballot, long token)) {
                 leaderships++;
+                SessionTimers timers = new SessionTimers(token, token, 0);
+                timers.inherit(timers.end(now.nanos()), now.nanos());
+                leadership.elected(new Tenure(ballot, token));
                 ProposalId id = new ProposalId(pid, 1, leaderships);
                 step(new Input.Proposed(List.of(new Command(id, leaderships, 0, new byte[1])), now));
-                step(new Input.EndLeadership(0, false, now));
+                var _ = leadership.leave();
             } else if (notice instanceof Notice.Ending ending) {
-                step(new Input.Release(ending.ballot(), ending.successor(), now));
+                leadership.beginHandover(ending.ballot(), ending.successor(), ending.reason());
+                leadership.limitHandover();
+            } else if (notice instanceof Notice.Revoked revoked) {
+                leadership.revoked(new Tenure(revoked.ballot(), revoked.fencingToken()), revoked.reason());
             }
         }
+
+        @Override
+        public long pid() {
+            return pid;
+        }
+
+        @Override
+        public @Nullable Leader knownLeader() {
+            return null;
+        }
+
+        @Override
+        public void endLeadership(long successor, boolean evenIfNobodyFollows) {
+            step(new Input.EndLeadership(successor, false, now));
+        }
+
+        @Override
+        public void release(Ballot ballot, long successor) {
+            step(new Input.Release(ballot, successor, now));
+        }
+
+        @Override
+        public void execute(Runnable task, Runnable otherwise) {
+            task.run();
+        }
+
+        /** No timeout expires, because nothing is waited for. */
+        @Override
+        public Future<?> later(Duration delay, Runnable task) {
+            return new CompletableFuture<>();
+        }
+
+        /** A failed rehearsal does not concern the node. */
+        @Override
+        public void fail(Throwable failure) {}
     }
 }

@@ -12,6 +12,6 @@ class RehearsalTest {
 
         rehearsal.run();
 
-        assertThat(rehearsal.leaderships()).isGreaterThan(3);
+        assertThat(rehearsal.leaderships()).isGreaterThanOrEqualTo(20);
     }
 }
