@@ -50,8 +50,8 @@ public record DirectSource(
      * @return null if the pool is full
      */
     public static @Nullable Connection borrowSpare(DataSource pool, long timeoutMillis) throws SQLException {
-        String type = pool.getClass().getName();
-        if (type.equals(Pools.HIKARI) || Pools.isInstance(pool, Pools.HIKARI)) {
+        // The comparison saves the search for the class.
+        if (pool.getClass().getName().equals(Pools.HIKARI) || Pools.isInstance(pool, Pools.HIKARI)) {
             return Hikari.borrowSpare(pool, timeoutMillis);
         }
         return (Pools.isInstance(pool, Pools.TOMCAT) ? Tomcat.isFull(pool) : Dbcp.isFull(pool))

@@ -32,6 +32,7 @@ final class TicketConnections {
     private final ReentrantLock turn = new ReentrantLock(true);
 
     private volatile @Nullable Route route;
+    private volatile @Nullable Route verified;
     private volatile boolean needsProxy;
 
     /** Work on a connection in auto-commit mode. */
@@ -98,10 +99,12 @@ final class TicketConnections {
     }
 
     private <T> T run(Connection connection, Route known, Work<T> work) throws SQLException {
-        if (!urlOf(connection).equals(known.url())) {
+        // Only once, because a driver may take long to compose its URL.
+        if (!known.equals(verified) && !urlOf(connection).equals(known.url())) {
             needsProxy = true;
             throw new SQLException("The pool behind the data source connects to another database");
         }
+        verified = known;
         try (NetworkTimeout _ =
                 NetworkTimeout.limit(connection, (int) reserved.timeout().toSeconds())) {
             boolean autoCommit = connection.getAutoCommit();

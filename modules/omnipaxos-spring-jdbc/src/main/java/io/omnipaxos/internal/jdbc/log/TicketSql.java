@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
+import org.springframework.util.StringUtils;
 
 /** A statement on the ticket table with its values. On PostgreSQL it may have several parts, which share a transaction and a round trip. */
 record TicketSql(String text, List<Object> values) {
@@ -106,7 +107,7 @@ record TicketSql(String text, List<Object> values) {
                 statement.execute();
                 platform.requireDurable(statement);
                 if (platform == Platform.POSTGRESQL) {
-                    for (int earlier = 1 + sql.text.split("; ", -1).length; earlier > 0; earlier--) {
+                    for (int earlier = 2 + StringUtils.countOccurrencesOf(sql.text, "; "); earlier > 0; earlier--) {
                         statement.getMoreResults();
                     }
                 }
