@@ -44,9 +44,6 @@ final class Locks implements FencedLocks, Orphans {
     /** Longer times would overflow a deadline. */
     private static final Duration LONGEST = Duration.ofDays(100 * 365);
 
-    /** Allows for the difference between two wall clocks, and for the time that a command takes to enter the log. */
-    private static final long SIMULTANEOUS_MILLIS = 1000;
-
     private static final int RELEASES_PER_TICK = 2000;
     private static final int MAX_REPORTED = 1000;
 
@@ -134,7 +131,6 @@ final class Locks implements FencedLocks, Orphans {
 
     Locks(Coordinator coordinator, CoordinationSettings settings, LockLimit limit, Object monitor, Fences fences) {
         this.coordinator = coordinator;
-
         this.settings = settings;
         this.limit = limit;
         this.monitor = monitor;
@@ -215,7 +211,6 @@ final class Locks implements FencedLocks, Orphans {
             if (current == null) {
                 return CompletableFuture.failedFuture(unavailable(key, "this node is not running", null));
             }
-
             String exceeded = refused ? ClusterWaits.REASON : exceededLimit(current, key);
             if (exceeded != null) {
                 return CompletableFuture.failedFuture(new LockException(

@@ -196,7 +196,7 @@ final class TicketLocks implements LockProtocol {
         SessionLease own = locks.session();
         return own != null && row.session() == own.id()
                 ? requestOf(row) == null
-                : hasNoSession(row) && row.keepUntilMillis() <= attachment.wallMillis();
+                : (hasNoSession(row) && row.keepUntilMillis() <= attachment.wallMillis());
     }
 
     boolean hasNoSession(TicketRow row) {

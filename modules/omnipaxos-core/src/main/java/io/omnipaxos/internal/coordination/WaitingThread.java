@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** Lets a caller that only waits for a result send the statements for it, which saves two switches between threads. Thread-safe. */
 final class WaitingThread {
 
-    private static final Runnable WAKE = () -> {};
-
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private @Nullable Executor otherwise;
     private boolean hasLeft;
@@ -29,7 +27,7 @@ final class WaitingThread {
     <T> CompletableFuture<T> workUntil(CompletableFuture<T> result) {
         try {
             if (!tasks.isEmpty()) {
-                var _ = result.whenComplete((_, _) -> tasks.add(WAKE));
+                var _ = result.whenComplete((_, _) -> tasks.add(() -> {}));
                 while (!result.isDone()) {
                     tasks.take().run();
                 }
@@ -44,7 +42,7 @@ final class WaitingThread {
 
     private synchronized void leave() {
         hasLeft = true;
-        tasks.remove(WAKE);
+
         if (otherwise != null) {
             tasks.forEach(otherwise::execute);
         }

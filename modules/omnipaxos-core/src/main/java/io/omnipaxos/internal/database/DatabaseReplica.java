@@ -290,7 +290,6 @@ public final class DatabaseReplica {
         } catch (DatabaseException failure) {
             watch.statementFailed();
             session.statementFailed();
-
             throw failure;
         }
     }
@@ -309,7 +308,6 @@ public final class DatabaseReplica {
         }
         boolean current = started < currentUntilNanos;
         currentUntilNanos = Long.MIN_VALUE;
-
         LogCursor former = cursor;
         LogCursor log = former == null ? load(cluster()) : reloadIfFailed(former);
         boolean mayWrite = current && log == former && writeDelay == 0;
@@ -318,7 +316,6 @@ public final class DatabaseReplica {
         tables.deferWrites();
         if (renews) {
             renewEarly = false;
-
             session.renew(pacing.isStarving());
         }
         LogRow written = mayWrite ? write(log.at()) : null;

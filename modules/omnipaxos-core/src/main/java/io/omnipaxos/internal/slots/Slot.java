@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  */
 public record Slot(int number, long claim, long session, String key) {
 
-    /** @param holder the 64-bit session and time, a byte that marks a forced release, and the key in UTF-16, all big-endian */
+    /** Reads the column {@code holder}: the 64-bit session and time, a byte that marks a forced release, and the key in UTF-16, all big-endian. */
     public static Slot decode(int number, long claim, byte[] holder) {
         ByteBuffer bytes = ByteBuffer.wrap(holder);
         long session = bytes.getLong();

@@ -39,7 +39,6 @@ public final class LockSimulation {
     private LockSimulation(long seed) {
         cluster = new SimulatedCluster(seed);
         workload = new LockWorkload(cluster);
-
         cluster.notifies = seed % 2 == 0;
         random = cluster.random;
         keys = LockWorkload.KEYS.subList(0, random.nextInt(1, LockWorkload.KEYS.size() + 1));

@@ -89,6 +89,10 @@ final class LockWorkload {
         final long invoked = cluster.time.now();
         final long visibleBefore = highestVisible;
         final long timeout;
+
+        /** The order of waiters can change at the switch to tickets. */
+        final int level;
+
         final CompletableFuture<Optional<FencedLock>> result;
 
         @Nullable
@@ -111,6 +115,7 @@ final class LockWorkload {
             this.process = process;
             this.key = key;
             this.timeout = timeout;
+            this.level = process.replica.node.featureLevel();
             this.keptUntil = keepUntil;
             this.askedToKeepUntil = keepUntil;
             this.result = process.coordinator
@@ -267,7 +272,11 @@ final class LockWorkload {
         for (Call other : key.calls) {
             check(other == call || !other.isHeld(), "two holders: %s and %s", call, other);
             check(
-                    !calm || other.result.isDone() || other.invoked > call.invoked - SECOND || hasTimedOut(other),
+                    !calm
+                            || other.result.isDone()
+                            || other.invoked > call.invoked - SECOND
+                            || hasTimedOut(other)
+                            || other.level != call.process.replica.node.featureLevel(),
                     "%s passes %s",
                     call,
                     other);
@@ -351,7 +360,6 @@ final class LockWorkload {
 
     @SuppressWarnings("try")
     private void write(Call call) {
-
         try (Admission.Scope scope = call.lock.bind()) {
             call.process
                     .replica
