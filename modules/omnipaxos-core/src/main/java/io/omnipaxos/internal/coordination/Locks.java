@@ -119,8 +119,12 @@ final class Locks implements FencedLocks, Orphans {
             return deadlineNanos - attachment.host.nanos();
         }
 
+        long repeatNanos() {
+            return sessionDeadlineNanos - attachment.host.nanos();
+        }
+
         boolean mayRepeat() {
-            return attachment.host.nanos() < sessionDeadlineNanos;
+            return repeatNanos() > 0;
         }
 
         private void answer(Runnable completion) {

@@ -6,6 +6,7 @@ import io.omnipaxos.internal.service.session.SessionCommand;
 import io.omnipaxos.internal.tickets.HeldTicket;
 import io.omnipaxos.internal.tickets.TicketRow;
 import io.omnipaxos.internal.tickets.TicketTable;
+import io.omnipaxos.node.AppendException;
 import io.omnipaxos.node.Committed;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,6 @@ final class Ticket extends Claim implements HeldTicket {
 
     private final TicketLocks tickets;
     private final TicketStatements statements;
-    private final long sinceMillis;
 
     /** That of the holder's row. It is replaced when the row must not count, and a row with the former one is then a leftover. */
     private volatile long claim;
@@ -81,7 +81,6 @@ final class Ticket extends Claim implements HeldTicket {
         super(locks, session, request, key);
         this.tickets = tickets;
         this.statements = tickets.statements;
-        this.sinceMillis = session.attachment.wallMillis();
         this.claim = tickets.register(this);
     }
 
@@ -115,7 +114,15 @@ final class Ticket extends Claim implements HeldTicket {
     private void begin() {
         boolean isHeldHere = tickets.isHeldHere(key);
         boolean isContended = tickets.queues.isContended(key);
-        if (waits() && (isHeldHere || isContended)) {
+        if (waits() && !tickets.queues.mayArrive(this)) {
+            Locks.Call caller = Objects.requireNonNull(call);
+            setTimer(
+                    caller.repeatNanos(),
+                    () -> locks.fail(
+                            caller,
+                            new AppendException(
+                                    AppendException.Outcome.UNKNOWN, "the database did not respond in time")));
+        } else if (waits() && (isHeldHere || isContended)) {
             enqueue();
         } else if (isHeldHere) {
             refuse();
@@ -181,7 +188,12 @@ final class Ticket extends Claim implements HeldTicket {
                 shortenKeep();
             }
             continueWith(() -> {
-                if (won == null) {
+                if (attempt.rows().stream().noneMatch(TicketRow::isHolder) && call != null && !call.mayRepeat()) {
+                    locks.fail(
+                            call,
+                            new AppendException(
+                                    AppendException.Outcome.UNKNOWN, "an insert of its key is not committed"));
+                } else if (won == null) {
                     observe(attempt.rows(), now() - sent, false);
                 } else {
                     won(won, attempt, drawnBefore);
@@ -401,7 +413,7 @@ final class Ticket extends Claim implements HeldTicket {
                 enterInLog();
             }
         }
-        if (former == State.REQUESTED && numberInQueue != 0) {
+        if (former == State.REQUESTED) {
             tickets.queues.remove(this);
         }
         if (state() == State.ENDED) {
@@ -440,7 +452,7 @@ final class Ticket extends Claim implements HeldTicket {
                 key,
                 claim,
                 fencingToken(),
-                sinceMillis,
+                Objects.requireNonNull(held).sinceMillis(),
                 keepUntilMillis,
                 session.attachment.wallMillis(),
                 release);

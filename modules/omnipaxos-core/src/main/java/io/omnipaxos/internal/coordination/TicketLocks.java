@@ -205,14 +205,16 @@ final class TicketLocks implements LockProtocol {
 
     /** Returns the statements that delete leftovers. The commands of a holder whose session is closed precede the applied index (rule 5). */
     Function<TicketTable, Boolean> deletionOf(List<TicketRow> leftovers) {
-        boolean hasDeadHolder =
-                leftovers.stream().anyMatch(row -> row.isHolder() && row.session() != 0 && hasNoSession(row));
+        List<TicketRow> dead = leftovers.stream().filter(this::hasNoSession).toList();
+        List<TicketRow> own =
+                leftovers.stream().filter(row -> !hasNoSession(row)).toList();
         long index = database.appliedIndex();
         return table -> {
-            if (hasDeadHolder) {
+            if (dead.stream().anyMatch(row -> row.isHolder() && row.session() != 0)) {
                 table.raiseWatermark(index);
             }
-            leftovers.forEach(table::deleteLeftover);
+            dead.forEach(table::deleteLeftover);
+            own.forEach(row -> table.delete(row.key(), row.session(), row.isHolder() ? row.claim() : 0, row.place()));
             return true;
         };
     }

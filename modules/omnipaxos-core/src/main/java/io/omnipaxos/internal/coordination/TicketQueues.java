@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -41,6 +42,9 @@ final class TicketQueues {
     /** The keys that were last seen with waiters. An insert for them would have to give way. Each has the time in which its queue last moved by one place. */
     private final LinkedHashMap<String, Long> contended = new LinkedHashMap<>();
 
+    /** By key, the waiting requests that have no place yet. They get it one at a time, so that they keep their order. */
+    private final Map<String, LinkedHashSet<Ticket>> arriving = new HashMap<>();
+
     private final Queue<Poll> due = new ArrayDeque<>();
     private boolean isPolling;
 
@@ -50,12 +54,33 @@ final class TicketQueues {
         this.statements = statements;
     }
 
+    /** Returns whether no earlier request for the key has yet to arrive. Otherwise this one is woken in its turn. */
+    boolean mayArrive(Ticket ticket) {
+        LinkedHashSet<Ticket> line = arriving.computeIfAbsent(ticket.key, _ -> new LinkedHashSet<>());
+        line.add(ticket);
+        return line.getFirst().equals(ticket);
+    }
+
+    private void arrived(Ticket ticket) {
+        LinkedHashSet<Ticket> line = arriving.get(ticket.key);
+        boolean wasFirst = line != null && line.getFirst().equals(ticket);
+        if (line != null && line.remove(ticket) && line.isEmpty()) {
+            arriving.remove(ticket.key);
+        } else if (line != null && wasFirst) {
+            // Not at once, because thousands that are answered without a statement would overflow the stack.
+            Ticket next = line.getFirst();
+            statements.attachment.post(next::wake);
+        }
+    }
+
     void add(Ticket ticket) {
         queues.computeIfAbsent(ticket.key, _ -> new TreeSet<>(ARRIVAL)).add(ticket);
+        arrived(ticket);
     }
 
     /** The next request then looks at the key. */
     void remove(Ticket ticket) {
+        arrived(ticket);
         NavigableSet<Ticket> queue = queues.get(ticket.key);
         boolean wasFirst = isFirst(ticket);
         if (queue != null && queue.remove(ticket) && queue.isEmpty()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class TicketStatements {
 
     /** Bounds the connections that the statements without a waiting caller use. */
-    private static final int MAX_WORKERS = 4;
+    private static final int MAX_WORKERS = 8;
 
     final Attachment attachment;
     final LockDatabase database;

@@ -11,7 +11,9 @@ final class WaitingThread {
 
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private @Nullable Executor otherwise;
-    private boolean hasLeft;
+
+    /** A virtual thread sends nothing, because an interrupt would close its connection and leave the outcome unknown. */
+    private boolean hasLeft = Thread.currentThread().isVirtual();
 
     /** Runs a task on the waiting thread, or with the other executor once that thread has left. */
     synchronized void execute(Runnable task, Executor other) {

@@ -46,7 +46,7 @@ public interface TicketTable {
      */
     boolean delete(String key, long session, long claim, long place);
 
-    /** Deletes a row if it still has its claim and session. Where the server does not end the transactions that have locked it, this does. */
+    /** Deletes a row without an open session, unless it has changed. Where the server does not end the transactions that have locked it, this does. */
     void deleteLeftover(TicketRow row);
 
     /** Changes the session of a holder and, unless it is revoked, its time. Returns whether the key has that holder. */

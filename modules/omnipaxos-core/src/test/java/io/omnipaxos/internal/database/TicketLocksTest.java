@@ -110,6 +110,28 @@ class TicketLocksTest extends DatabaseLocksTest {
     }
 
     @Test
+    void requestsOfOneReplicaThatAreSentTogetherKeepTheirOrder() {
+        start(2);
+        FencedLock held = granted(request(1, "key"));
+        cluster.replicas.getFirst().latencyNanos = MILLISECOND;
+        List<Integer> served = new ArrayList<>();
+        IntStream.range(0, 10)
+                .forEach(number -> cluster.time.after(number * MILLISECOND, () -> {
+                    var _ = acquire(0, "key", Duration.ofHours(1), Instant.EPOCH)
+                            .thenAccept(lock -> {
+                                served.add(number);
+                                var _ = lock.orElseThrow().release();
+                            });
+                }));
+        cluster.time.pass(SECOND);
+
+        release(held);
+        cluster.time.pass(SECOND);
+
+        assertThat(served).hasSize(10).isSorted();
+    }
+
+    @Test
     void requestDirectlyAfterAReleaseGetsTheKey() {
         start(1);
         cluster.replicas.getFirst().latencyNanos = MILLISECOND;

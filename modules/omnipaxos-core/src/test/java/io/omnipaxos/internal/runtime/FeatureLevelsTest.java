@@ -21,7 +21,7 @@ class FeatureLevelsTest {
 
     private static final int SERVICE = 2;
 
-    private final Journal journal = new Journal(SERVICE, 4);
+    private final Journal journal = new Journal(SERVICE, 5);
     private final AppliedState state = new AppliedState(new Services(new Journal(1, 1), List.of(journal), null));
     private final Map<Long, FeatureLevels.Support> members = new HashMap<>();
     private final List<Integer> addresses = new ArrayList<>();
@@ -79,19 +79,19 @@ class FeatureLevelsTest {
     }
 
     @Test
-    void lockSlotsWaitUntilEveryMemberCanUseThem() {
+    void ticketsWaitUntilEveryMemberCanUseThem() {
         barrier.complete(0L);
-        members.put(7L, new FeatureLevels.Support("0.9.0", 4, 3));
+        members.put(7L, new FeatureLevels.Support("0.10.0", 4, 4));
 
         levels.upgrade();
 
         assertThat(levels.level()).isEqualTo(3);
-        assertThat(levels.status().message()).contains("node 7 has started without it");
+        assertThat(levels.status().message()).contains("node 7 runs an earlier release");
 
         members.clear();
         levels.upgrade();
 
-        assertThat(levels.level()).isEqualTo(4);
+        assertThat(levels.level()).isEqualTo(5);
         assertThat(levels.status().message()).isNull();
     }
 

@@ -1,7 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
-import io.omnipaxos.internal.jdbc.log.JdbcTickets;
+import io.omnipaxos.internal.jdbc.TicketLocation;
 import io.omnipaxos.internal.tickets.HeldTicket;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The ticket of a lock as the fence of the transactions in the cluster's own database. A successor can take the key only once that row is
  * deleted, so no mark is needed. See rule 8 in the README of {@code omnipaxos-core}.
  */
-public record TicketFence(HeldTicket ticket, JdbcTickets tickets) {
+public record TicketFence(HeldTicket ticket, TicketLocation tickets) {
 
     /** Returns what stands for a mark, or null if a former holder may have left one. Its transactions would not verify their ticket. */
     @Nullable
@@ -37,7 +37,7 @@ public record TicketFence(HeldTicket ticket, JdbcTickets tickets) {
     boolean verify(JdbcRows marks, boolean frees, boolean mayCommit) throws SQLException {
         JdbcRows rows = marks.ofTable(tickets.name());
         Object[] values = tickets.valuesOf(ticket.key(), ticket.claim(), frees ? ticket.place() : 0);
-        String from = " FROM " + rows.table() + JdbcTickets.OF_REQUEST;
+        String from = " FROM " + rows.table() + TicketLocation.OF_REQUEST;
         if (rows.dialect() != SqlDialect.POSTGRESQL) {
             return frees
                     ? rows.update("DELETE" + from, values) == (ticket.place() == 0 ? 1 : 2)

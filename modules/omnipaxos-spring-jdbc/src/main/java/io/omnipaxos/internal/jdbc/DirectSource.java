@@ -59,6 +59,15 @@ public record DirectSource(
                 : pool.getConnection();
     }
 
+    /** Has HikariCP close one of its connections, which it then does without a warning. Returns false for any other connection. */
+    public static boolean evict(@Nullable DataSource pool, Connection connection) {
+        if (pool == null || !connection.getClass().getName().startsWith("com.zaxxer.hikari.")) {
+            return false;
+        }
+        Hikari.evict(pool, connection);
+        return true;
+    }
+
     public Connection connect() throws SQLException {
         Connection connection = opener.open();
         try {
@@ -109,6 +118,10 @@ public record DirectSource(
             return pool.getActiveConnections() + pool.getThreadsAwaitingConnection() < source.getMaximumPoolSize()
                     ? pool.getConnection(timeoutMillis)
                     : null;
+        }
+
+        static void evict(DataSource pool, Connection connection) {
+            ((HikariDataSource) pool).evictConnection(connection);
         }
 
         /** Uses reflection, because only later versions of HikariCP have credentials and their provider. */
@@ -167,8 +180,10 @@ public record DirectSource(
 
     private static final class Dbcp {
 
+        /** A subclass may enlist its connections in the caller's transaction. */
         static boolean isFull(DataSource pool) {
-            return ((BasicDataSource) pool).getNumActive() == ((BasicDataSource) pool).getMaxTotal();
+            return pool.getClass() != BasicDataSource.class
+                    || ((BasicDataSource) pool).getNumActive() == ((BasicDataSource) pool).getMaxTotal();
         }
 
         static @Nullable DirectSource source(DataSource candidate) {

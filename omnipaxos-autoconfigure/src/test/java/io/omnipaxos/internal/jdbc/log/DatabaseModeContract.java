@@ -381,7 +381,7 @@ abstract class DatabaseModeContract {
         long second = database.awaitToken();
         database.map().put("database", "2");
         long secondOfLock = database.lockOnce();
-        await().until(() -> database.node().status().orElseThrow().features().level() == 4);
+        await().until(() -> database.node().status().orElseThrow().features().level() == 5);
         long thirdOfLock = database.lockOnce();
         assertThat(start().map().keys().size()).isEqualTo(2);
         Instance back = start(

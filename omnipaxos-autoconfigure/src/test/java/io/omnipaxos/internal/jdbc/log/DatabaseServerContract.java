@@ -37,14 +37,14 @@ abstract class DatabaseServerContract extends DatabaseModeContract {
         assertThat(denied.description()).contains(prefix + "session", "denied");
         Instance granted = start(restricted);
         assertThat(granted.lockOnce()).isPositive();
-        await().until(() -> granted.node().status().orElseThrow().features().level() == 4);
+        await().until(() -> granted.node().status().orElseThrow().features().level() == 5);
     }
 
     @Test
-    void replicaThatMayNotUseTheClustersLockTableLeadsButRefusesLocks() {
+    void replicaThatMayNotUseTheClustersTicketTableLeadsButRefusesLocks() {
         Instance first = start();
         first.lockOnce();
-        await().until(() -> first.node().status().orElseThrow().features().level() == 4);
+        await().until(() -> first.node().status().orElseThrow().features().level() == 5);
         stopAll();
         server().createUser(prefix);
         for (Table table : Table.REQUIRED) {

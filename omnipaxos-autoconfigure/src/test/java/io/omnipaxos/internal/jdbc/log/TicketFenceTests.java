@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import io.omnipaxos.fixtures.PostgresServer;
 import io.omnipaxos.internal.jdbc.log.LockingReplicas.Replica;
+import io.omnipaxos.leadership.Leadership;
 import io.omnipaxos.leadership.WorkContext;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.spring.LockLostException;
@@ -76,6 +77,24 @@ class TicketFenceTests {
         });
 
         assertThat(wasFreedWithTheCounter()).isTrue();
+    }
+
+    @Test
+    void leaderRemembersItsMarkAndIsRefusedOnceIfThatIsGone() {
+        Leadership leadership = replica.node().leadership();
+        TransactionTemplate transactions =
+                new TransactionTemplate(replica.context().getBean(PlatformTransactionManager.class));
+        Runnable increment = () -> replica.context()
+                .getBean(Leadership.class)
+                .run(_ -> transactions.executeWithoutResult(_ -> replica.increment()));
+        await().until(leadership::isLeader);
+        increment.run();
+        replicas.outside.update("DELETE FROM " + replicas.prefix + "fence");
+
+        assertThatThrownBy(increment::run).isInstanceOf(StaleTokenException.class);
+        increment.run();
+
+        assertThat(replicas.amount()).isEqualTo(2);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.omnipaxos.internal.jdbc.log;
 
 import io.omnipaxos.internal.database.DatabaseException;
 import io.omnipaxos.internal.jdbc.TaggedSessions;
+import io.omnipaxos.internal.jdbc.TicketLocation;
 import io.omnipaxos.internal.tickets.TicketRow;
 import io.omnipaxos.internal.tickets.TicketTable;
 import java.nio.ByteBuffer;
@@ -22,11 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The statements on the ticket table. A key is stored in UTF-16, so it sorts as a string does, whatever the server's collation. The
  * row of a long key has its beginning and a hash in {@code lock_key}, and the remainder in {@code key_rest}.
  */
-public final class JdbcTickets implements TicketTable {
-
-    /** Selects the rows of one request, by cluster, key, place of its waiting row, and claim of its holder's row. */
-    public static final String OF_REQUEST =
-            " WHERE cluster_id = ? AND lock_key = ? AND place IN (0, ?) AND (place <> 0 OR claim_id = ?)";
+final class JdbcTickets implements TicketTable, TicketLocation {
 
     private static final int INDEXED_BYTES = 512;
     private static final int HASH_BYTES = 32;
@@ -50,21 +47,22 @@ public final class JdbcTickets implements TicketTable {
         this.cluster = cluster;
     }
 
-    /** Returns the qualified name of the table. */
+    @Override
     public String name() {
         return table;
     }
 
-    /** Returns the values for {@link #OF_REQUEST}. A claim or place of 0 selects nothing. */
+    @Override
     public Object[] valuesOf(String key, long claim, long place) {
         return new Object[] {cluster, stored(key), place, claim};
     }
 
-    /** Makes each later take look whether the key has a mark in a fencing table of this database. */
+    @Override
     public void lookForMarks(String fencingTable, UnaryOperator<String> idOfKey) {
         marks = new Marks(fencingTable, idOfKey);
     }
 
+    @Override
     public boolean looksForMarks() {
         return marks != null;
     }

@@ -56,7 +56,7 @@ final class TicketConnections {
             route = known;
         }
         DataSource pool = needsProxy ? null : known.pool();
-        // On a virtual thread, the interrupt status would close the connection.
+        // A pool would refuse an interrupted thread.
         boolean interrupted = Thread.interrupted();
         try {
             if (pool != null) {
@@ -120,7 +120,9 @@ final class TicketConnections {
             }
         } catch (SQLException | RuntimeException failure) {
             // It may have a transaction open, or lead to a former primary.
-            BorrowedConnection.abort(connection);
+            if (!DirectSource.evict(known.pool(), connection)) {
+                BorrowedConnection.abort(connection);
+            }
             throw failure;
         }
     }
