@@ -380,7 +380,7 @@ class PostgresTransactionTests {
     }
 
     @Test
-    void aLockInTheLockTableIsVerifiedBehindDruidsWall() throws SQLException {
+    void aTicketIsVerifiedBehindDruidsWall() throws SQLException {
         Stack stack = new Stack(
                 Work.FENCED_LOCK,
                 Access.JDBC_TEMPLATE,

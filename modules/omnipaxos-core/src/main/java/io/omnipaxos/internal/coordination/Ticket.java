@@ -34,6 +34,8 @@ final class Ticket extends Claim implements HeldTicket {
     /** How often a release that keeps the key is repeated if it changes no row, as on a former primary. */
     private static final int MAX_MISSES = 40;
 
+    private static final long UNASSIGNED = Long.MIN_VALUE;
+
     private final TicketLocks tickets;
     private final TicketStatements statements;
 
@@ -431,10 +433,14 @@ final class Ticket extends Claim implements HeldTicket {
     @Override
     long assignmentForCommand() {
         synchronized (locks.monitor) {
-            if (isHolding() && locks.table().token(key, request) == 0) {
+            if (!isHolding()) {
+                // The log may still have the record, but must accept no command that a successor would not wait for.
+                return UNASSIGNED;
+            }
+            if (locks.table().token(key, request) == 0) {
                 enterInLog();
             }
-            hasCommands |= isHolding();
+            hasCommands = true;
             return claim;
         }
     }

@@ -194,9 +194,8 @@ final class TicketLocks implements LockProtocol {
     /** Rules 3 and 4. */
     boolean isLeftover(TicketRow row) {
         SessionLease own = locks.session();
-        return own != null && row.session() == own.id()
-                ? requestOf(row) == null
-                : (hasNoSession(row) && row.keepUntilMillis() <= attachment.wallMillis());
+        boolean isOwn = own != null && row.session() == own.id();
+        return isOwn ? requestOf(row) == null : (hasNoSession(row) && row.keepUntilMillis() <= attachment.wallMillis());
     }
 
     boolean hasNoSession(TicketRow row) {

@@ -90,7 +90,6 @@ final class LockWorkload {
         final long visibleBefore = highestVisible;
         final long timeout;
 
-        /** The order of waiters can change at the switch to tickets. */
         final int level;
 
         final CompletableFuture<Optional<FencedLock>> result;
@@ -276,7 +275,7 @@ final class LockWorkload {
                             || other.result.isDone()
                             || other.invoked > call.invoked - SECOND
                             || hasTimedOut(other)
-                            || other.level != call.process.replica.node.featureLevel(),
+                            || hasMovedToTickets(other),
                     "%s passes %s",
                     call,
                     other);
@@ -288,6 +287,14 @@ final class LockWorkload {
                 call,
                 former);
         key.latest = call;
+    }
+
+    /** A waiter that has queued in the log can lose its place at the switch. */
+    private boolean hasMovedToTickets(Call waiter) {
+        return waiter.process.replica.node.featureLevel() == Services.TICKETS_LEVEL
+                && key(waiter.key).calls.stream()
+                        .anyMatch(call -> call.level < Services.TICKETS_LEVEL
+                                && Math.max(call.ended, call.askedToKeepUntil) >= waiter.invoked - SECOND);
     }
 
     private boolean hasTimedOut(Call call) {

@@ -38,15 +38,38 @@ public record TicketFence(HeldTicket ticket, TicketLocation tickets) {
         JdbcRows rows = marks.ofTable(tickets.name());
         Object[] values = tickets.valuesOf(ticket.key(), ticket.claim(), frees ? ticket.place() : 0);
         String from = " FROM " + rows.table() + TicketLocation.OF_REQUEST;
+        int count = frees && ticket.place() != 0 ? 2 : 1;
         if (rows.dialect() != SqlDialect.POSTGRESQL) {
-            return frees
-                    ? rows.update("DELETE" + from, values) == (ticket.place() == 0 ? 1 : 2)
-                    : !rows.query("SELECT 1" + from + rows.dialect().lockingRead, _ -> true, values)
-                            .isEmpty();
+            return count
+                    == (frees
+                            ? rows.update("DELETE" + from, values)
+                            : rows.query("SELECT 1" + from + rows.dialect().lockingRead, _ -> true, values)
+                                    .size());
         }
         // A stronger lock would fail if a forced release or a new time has updated the row since the transaction's
         // snapshot.
-        String found = frees ? "DELETE" + from + " RETURNING place" : "SELECT place" + from + " FOR KEY SHARE";
-        return rows.verify(found, "place = 0", mayCommit, values);
+        String locking = from + " FOR KEY SHARE";
+        Boolean hasCommitted = mayCommit
+                ? rows.commitIf(
+                        frees ? "DELETE" + from + " RETURNING place" : "SELECT place" + locking, "place = 0", values)
+                : null;
+        if (hasCommitted != null) {
+            return hasCommitted;
+        }
+        return locksHolder(rows, locking, values) && (!frees || rows.update("DELETE" + from, values) > 0);
+    }
+
+    private static boolean locksHolder(JdbcRows rows, String locking, Object[] values) throws SQLException {
+        String select = "SELECT place" + JdbcRows.LIMIT_SILENCE;
+        try {
+            return rows.query(select + locking, row -> row.getLong(1), values).contains(0L);
+        } catch (SQLException failure) {
+            // An SQL filter, such as Druid's wall, rejects a statement without a state.
+            if (failure.getSQLState() != null) {
+                throw failure;
+            }
+            return rows.query(select + locking.replace("FOR KEY SHARE", "FOR SHARE"), row -> row.getLong(1), values)
+                    .contains(0L);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jdbc.log;
 
+import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -102,14 +103,15 @@ final class Schema {
                 : Keys.exists(connection, names, table);
     }
 
-    private @Nullable SQLException prepare(Table table, String definition, boolean create) {
+    private @Nullable SQLException prepare(Table table, String definition, boolean create) throws SQLException {
         SQLException failure = probe(names.of(table));
         // H2 shows a table that another replica is creating before it has its key. The definition waits for that.
         if (!create || (failure == null && platform != Platform.H2)) {
             return failure;
         }
         // Fails on PostgreSQL if another replica creates the table at the same time, so the second probe decides.
-        SQLException notCreated = attempt(definition);
+        // An SQL filter, such as Druid's wall, may not know the syntax.
+        SQLException notCreated = attempt(Pools.physical(connection), definition);
         failure = probe(names.of(table));
         return failure != null && notCreated != null ? notCreated : failure;
     }
@@ -207,7 +209,11 @@ final class Schema {
     }
 
     private @Nullable SQLException attempt(String... statements) {
-        try (Statement statement = connection.createStatement()) {
+        return attempt(connection, statements);
+    }
+
+    private static @Nullable SQLException attempt(Connection target, String... statements) {
+        try (Statement statement = target.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
             }
