@@ -119,7 +119,7 @@ enum Fault {
         }
     },
 
-    /** As {@link #LOCK_SWITCH}, from a recorded release that holds locks in slots. */
+    /** Updates a recorded release that holds locks in slots, and so switches to tickets. Has no effect the next time. */
     LOCK_UPDATE(POSTGRESQL, MARIADB, EXTERNAL) {
         @Override
         void inject(Run run) throws IOException {

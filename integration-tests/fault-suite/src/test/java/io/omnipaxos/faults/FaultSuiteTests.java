@@ -156,6 +156,14 @@ class FaultSuiteTests {
     }
 
     @Test
+    void releaseWithLockSlotsIsUpdatedOnPostgres() throws IOException {
+        assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
+        String release = Releases.directory().toString();
+
+        run(Map.of("target", "postgresql", "seed", "14", "kinds", "lock-update", "release", release, "keys", "true"));
+    }
+
+    @Test
     void releaseWithLockSlotsIsUpdatedOnMariaDb() throws IOException {
         assumeTrue(new MariaDbServer().isInstalled(), "MariaDB is not installed");
         String release = Releases.directory().toString();
@@ -168,7 +176,7 @@ class FaultSuiteTests {
         assumeTrue(POSTGRES.isInstalled(), "PostgreSQL is not installed");
         String release = Releases.directory().toString();
 
-        run(Map.of("target", "postgresql", "seed", "4", "kinds", "lock-update", "release", release, "keys", "true"));
+        run(Map.of("target", "postgresql", "seed", "4", "kinds", "lock-switch", "release", release, "keys", "true"));
     }
 
     @Test

@@ -27,21 +27,19 @@ final class RollingUpdate {
         }
     }
 
-    /** Updates a recorded release, rolls it back, and then switches to tickets. The nodes stay on the current version. */
+    /** A recorded release that has no slots yet is updated and rolled back first. The nodes stay on the current version. */
     static void switchToTickets(Run run, boolean fromSlots) throws IOException {
         if (run.cluster().hasUsedTickets()) {
             return;
         }
         if (fromSlots) {
             run.awaitHistory("a lock is granted in a slot", _ -> run.cluster().hasUsedSlots());
-        }
-        if (!run.firstRelease().equals(Release.current())) {
+        } else if (!run.firstRelease().equals(Release.current())) {
             roll(run, Release.current(), run.cluster().newVersion());
             awaitLockWork(run);
             roll(run, run.firstRelease(), run.cluster().nodes().get(0).previousVersion());
         }
-        run.cluster().setFeatureLevel(Services.TICKETS_LEVEL);
-        roll(run, Release.current(), run.cluster().newVersion());
+        roll(run, Release.current(), run.cluster().newVersion(), true);
         run.awaitHistory("the cluster uses tickets", _ -> run.cluster().hasUsedTickets());
         awaitLockWork(run);
     }
@@ -54,14 +52,26 @@ final class RollingUpdate {
     }
 
     private static void roll(Run run, Release release, int version) throws IOException {
+        roll(run, release, version, false);
+    }
+
+    /** @param allowsTickets the last node of the earlier release is then not killed, because it could not start after the switch */
+    private static void roll(Run run, Release release, int version, boolean allowsTickets) throws IOException {
         for (Node node : order(run)) {
             run.stop(List.of(node));
             node.install(release);
             node.switchVersion(version);
+            if (allowsTickets) {
+                node.set("omnipaxos.feature-level", Services.TICKETS_LEVEL);
+            }
             run.start(List.of(node));
             run.awaitProgress();
             if (hasTwoReleases(run)) {
-                run.killAndRestart(run.victim());
+                List<Node> others = run.cluster().nodes().stream()
+                        .filter(other -> !other.release().equals(release))
+                        .toList();
+                Node victim = allowsTickets && others.size() > 1 ? others.getFirst() : node;
+                run.killAndRestart(allowsTickets ? victim : run.victim());
                 run.awaitProgress();
             }
         }

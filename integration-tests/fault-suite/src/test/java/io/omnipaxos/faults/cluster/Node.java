@@ -100,7 +100,7 @@ public final class Node {
         this.application = application;
     }
 
-    void set(String property, Object value) {
+    public void set(String property, Object value) {
         properties.setProperty(property, value.toString());
     }
 
