@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.omnipaxos.fixtures.MariaDbServer;
 import io.omnipaxos.fixtures.Relay;
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.LockLostException;
 import java.sql.Connection;
@@ -83,7 +84,7 @@ class MariaDbFailoverTests {
             assertThatThrownBy(() -> rows.query("select 1", row -> true))
                     .isInstanceOfSatisfying(
                             SQLException.class,
-                            failure -> assertThat(SqlDialect.isTimeout(failure)).isTrue());
+                            failure -> assertThat(SqlErrors.isTimeout(failure)).isTrue());
         }
 
         assertThat(kills()).isEqualTo(earlierKills);

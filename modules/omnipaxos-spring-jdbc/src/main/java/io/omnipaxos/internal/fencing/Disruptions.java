@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
@@ -27,7 +28,7 @@ final class Disruptions {
 
     /** The database does not say who holds the lock, so any holder may be a former one. */
     static boolean isLockTimeout(@Nullable Throwable failure) {
-        return anyCause(failure, SqlDialect::isLockTimeout);
+        return anyCause(failure, SqlErrors::isLockTimeout);
     }
 
     private static boolean anyCause(@Nullable Throwable failure, Predicate<SQLException> test) {

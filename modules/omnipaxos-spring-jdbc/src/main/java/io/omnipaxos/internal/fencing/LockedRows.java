@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class LockedRows {
         if (lock.hasWarned().compareAndSet(false, true)) {
             LOGGER.warn(message);
         }
-        throw new SQLTimeoutException(message, SqlDialect.LOCK_NOT_AVAILABLE);
+        throw new SQLTimeoutException(message, SqlErrors.LOCK_NOT_AVAILABLE);
     }
 
     private static Duration since(long nanos) {

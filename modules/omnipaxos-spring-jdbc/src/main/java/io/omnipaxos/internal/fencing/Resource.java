@@ -1,8 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.omnipaxos.internal.jdbc.StoredText;
 import java.util.HexFormat;
 import java.util.Locale;
 
@@ -29,16 +27,8 @@ record Resource(String id, String clusterId, Kind kind, String name) {
     }
 
     static Resource of(String clusterId, Kind kind, String name) {
-        String text = clusterId + ":" + kind.stored() + ":" + name;
-        // A charset would map all unpaired surrogates to the same bytes.
-        ByteBuffer units = ByteBuffer.allocate(2 * text.length());
-        units.asCharBuffer().put(text);
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(units.array());
-            return new Resource(HexFormat.of().formatHex(hash), clusterId, kind, name);
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException(missing);
-        }
+        byte[] hash = StoredText.hash(clusterId + ":" + kind.stored() + ":" + name);
+        return new Resource(HexFormat.of().formatHex(hash), clusterId, kind, name);
     }
 
     /** All applications get the same key. */

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
@@ -63,9 +64,7 @@ final class SessionSettings {
         try {
             return extended == null ? null : rows.connection().prepareStatement(extended);
         } catch (SQLException rejected) {
-            if (rejected.getSQLState() != null) {
-                throw rejected;
-            }
+            SqlErrors.requireFiltered(rejected);
             return null;
         }
     }

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.fencing.FenceRows.Mark;
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import io.omnipaxos.internal.jdbc.TicketLocation;
 import io.omnipaxos.internal.tickets.HeldTicket;
 import java.sql.Connection;
@@ -38,16 +39,13 @@ public record TicketFence(HeldTicket ticket, TicketLocation tickets) {
         JdbcRows rows = marks.ofTable(tickets.name());
         Object[] values = tickets.valuesOf(ticket.key(), ticket.claim(), frees ? ticket.place() : 0);
         String from = " FROM " + rows.table() + TicketLocation.OF_REQUEST;
-        int count = frees && ticket.place() != 0 ? 2 : 1;
         if (rows.dialect() != SqlDialect.POSTGRESQL) {
-            return count
-                    == (frees
-                            ? rows.update("DELETE" + from, values)
-                            : rows.query("SELECT 1" + from + rows.dialect().lockingRead, _ -> true, values)
-                                    .size());
+            return frees
+                    ? rows.update("DELETE" + from, values) == (ticket.place() == 0 ? 1 : 2)
+                    : !rows.query("SELECT 1" + from + rows.dialect().lockingRead, _ -> true, values)
+                            .isEmpty();
         }
-        // A stronger lock would fail if a forced release or a new time has updated the row since the transaction's
-        // snapshot.
+        // A stronger lock would fail if a forced release or a new time has updated the row since the snapshot.
         String locking = from + " FOR KEY SHARE";
         Boolean hasCommitted = mayCommit
                 ? rows.commitIf(
@@ -64,10 +62,7 @@ public record TicketFence(HeldTicket ticket, TicketLocation tickets) {
         try {
             return rows.query(select + locking, row -> row.getLong(1), values).contains(0L);
         } catch (SQLException failure) {
-            // An SQL filter, such as Druid's wall, rejects a statement without a state.
-            if (failure.getSQLState() != null) {
-                throw failure;
-            }
+            SqlErrors.requireFiltered(failure);
             return rows.query(select + locking.replace("FOR KEY SHARE", "FOR SHARE"), row -> row.getLong(1), values)
                     .contains(0L);
         }

@@ -2,7 +2,6 @@ package io.omnipaxos.internal.jdbc;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.DriverDataSource;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -42,30 +41,6 @@ public record DirectSource(
         } catch (LinkageError otherVersion) {
             return null;
         }
-    }
-
-    /**
-     * Borrows a connection from a known pool if it has one to spare.
-     *
-     * @return null if the pool is full
-     */
-    public static @Nullable Connection borrowSpare(DataSource pool, long timeoutMillis) throws SQLException {
-        // The comparison saves the search for the class.
-        if (pool.getClass().getName().equals(Pools.HIKARI) || Pools.isInstance(pool, Pools.HIKARI)) {
-            return Hikari.borrowSpare(pool, timeoutMillis);
-        }
-        return (Pools.isInstance(pool, Pools.TOMCAT) ? Tomcat.isFull(pool) : Dbcp.isFull(pool))
-                ? null
-                : pool.getConnection();
-    }
-
-    /** Has HikariCP close one of its connections, which it then does without a warning. Returns false for any other connection. */
-    public static boolean evict(@Nullable DataSource pool, Connection connection) {
-        if (pool == null || !connection.getClass().getName().startsWith("com.zaxxer.hikari.")) {
-            return false;
-        }
-        Hikari.evict(pool, connection);
-        return true;
     }
 
     public Connection connect() throws SQLException {
@@ -110,20 +85,6 @@ public record DirectSource(
                     Stream.ofNullable(pool.getConnectionInitSql()).toList());
         }
 
-        static @Nullable Connection borrowSpare(DataSource candidate, long timeoutMillis) throws SQLException {
-            HikariDataSource source = (HikariDataSource) candidate;
-            if (source.isClosed() || !(source.getHikariPoolMXBean() instanceof HikariPool pool)) {
-                throw new SQLException("The pool " + source.getPoolName() + " is not running");
-            }
-            return pool.getActiveConnections() + pool.getThreadsAwaitingConnection() < source.getMaximumPoolSize()
-                    ? pool.getConnection(timeoutMillis)
-                    : null;
-        }
-
-        static void evict(DataSource pool, Connection connection) {
-            ((HikariDataSource) pool).evictConnection(connection);
-        }
-
         /** Uses reflection, because only later versions of HikariCP have credentials and their provider. */
         private static Connection open(HikariDataSource pool, DataSource physical) throws SQLException {
             Object credentials = null;
@@ -156,10 +117,6 @@ public record DirectSource(
 
     private static final class Tomcat {
 
-        static boolean isFull(DataSource pool) {
-            return ((DataSourceProxy) pool).getActive() >= ((DataSourceProxy) pool).getMaxActive();
-        }
-
         static @Nullable DirectSource source(DataSource candidate) {
             DataSourceProxy pool = (DataSourceProxy) candidate;
             // Closing the connection of a pooled or XA data source would leave its physical connection open.
@@ -179,12 +136,6 @@ public record DirectSource(
     }
 
     private static final class Dbcp {
-
-        /** A subclass may enlist its connections in the caller's transaction. */
-        static boolean isFull(DataSource pool) {
-            return pool.getClass() != BasicDataSource.class
-                    || ((BasicDataSource) pool).getNumActive() == ((BasicDataSource) pool).getMaxTotal();
-        }
 
         static @Nullable DirectSource source(DataSource candidate) {
             BasicDataSource pool = (BasicDataSource) candidate;

@@ -1,13 +1,14 @@
 package io.omnipaxos.internal.jdbc.log;
 
+import static io.omnipaxos.internal.jdbc.StoredText.units;
+
 import io.omnipaxos.internal.database.DatabaseException;
+import io.omnipaxos.internal.jdbc.StoredText;
 import io.omnipaxos.internal.jdbc.TaggedSessions;
 import io.omnipaxos.internal.jdbc.TicketLocation;
 import io.omnipaxos.internal.tickets.TicketRow;
 import io.omnipaxos.internal.tickets.TicketTable;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -67,21 +68,9 @@ final class JdbcTickets implements TicketTable, TicketLocation {
         return marks != null;
     }
 
-    private static byte[] units(String text) {
-        ByteBuffer bytes = ByteBuffer.allocate(Character.BYTES * text.length());
-        bytes.asCharBuffer().put(text);
-        return bytes.array();
-    }
-
     private static byte[] stored(String key) {
         byte[] units = units(key);
-        try {
-            return units.length <= INDEXED_BYTES
-                    ? units
-                    : withSuffix(units, MessageDigest.getInstance("SHA-256").digest(units));
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException(missing);
-        }
+        return units.length <= INDEXED_BYTES ? units : withSuffix(units, StoredText.hash(key));
     }
 
     private static byte[] withSuffix(byte[] key, byte[] suffix) {
@@ -136,17 +125,11 @@ final class JdbcTickets implements TicketTable, TicketLocation {
 
     /**
      * A default value is drawn before the insert waits for the key, so it could be below that of an earlier holder. The number therefore
-     * comes from a second write. On MySQL that is a second row of the insert, which collides with the first.
+     * comes from a second write.
      */
     @Override
     public Attempt take(TicketRow holder, long lastNumber) {
         Marks fencing = marks;
-        TicketSql insert = insert(holder, "-1");
-        TicketSql draw = new TicketSql(
-                "UPDATE " + table + " SET ticket_number = DEFAULT" + OF_HOLDER + " AND claim_id = ?",
-                cluster,
-                stored(holder.key()),
-                holder.claim());
         TicketSql read = (fencing == null
                         ? new TicketSql("SELECT " + COLUMNS + ", 1")
                         : new TicketSql(
@@ -157,33 +140,40 @@ final class JdbcTickets implements TicketTable, TicketLocation {
         try {
             return connections.run((connection, prepare) -> {
                 TicketSql.On on = new TicketSql.On(platform, connection, prepare);
+                Attempt attempt = null;
                 switch (platform) {
-                    case POSTGRESQL -> {
-                        TicketSql all = insert.then(" ON CONFLICT (" + Table.TICKET.key + ") DO NOTHING; ")
-                                .then(draw)
-                                .then("; ")
-                                .then(read);
-                        Attempt attempt = on.unlessLocked(all, JdbcTickets::attemptOf);
-                        if (attempt != null) {
-                            return attempt;
-                        }
-                    }
-                    case MYSQL -> {
-                        int _ = on.update(insert.then(", ")
-                                .then(values(holder, "NULL"))
-                                .then(
-                                        " ON DUPLICATE KEY UPDATE ticket_number = IF(claim_id = ?, VALUES(ticket_number), ticket_number)",
-                                        holder.claim()));
-                    }
+                    case POSTGRESQL ->
+                        attempt = on.unlessLocked(takeOnPostgres(holder).then(read), JdbcTickets::attemptOf);
+                    case MYSQL -> takeOnMySql(on, holder);
                     case H2 -> takeOnH2(on, holder);
                 }
-                return on.query(read, JdbcTickets::attemptOf);
+                return attempt != null ? attempt : on.query(read, JdbcTickets::attemptOf);
             });
         } catch (DatabaseException failure) {
             // The fencing table may be gone.
             marks = null;
             throw failure;
         }
+    }
+
+    private TicketSql takeOnPostgres(TicketRow holder) {
+        return insert(holder, "-1")
+                .then(
+                        " ON CONFLICT (" + Table.TICKET.key + ") DO NOTHING; UPDATE " + table
+                                + " SET ticket_number = DEFAULT" + OF_HOLDER + " AND claim_id = ?; ",
+                        cluster,
+                        stored(holder.key()),
+                        holder.claim());
+    }
+
+    /** The second row collides with the first. */
+    private void takeOnMySql(TicketSql.On on, TicketRow holder) throws SQLException {
+        int _ = on.update(insert(holder, "-1")
+                .then(", ")
+                .then(values(holder, "NULL"))
+                .then(
+                        " ON DUPLICATE KEY UPDATE ticket_number = IF(claim_id = ?, VALUES(ticket_number), ticket_number)",
+                        holder.claim()));
     }
 
     /** The first row only reserves the key for the transaction. */

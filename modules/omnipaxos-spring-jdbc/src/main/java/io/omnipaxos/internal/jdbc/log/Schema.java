@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.jdbc.log;
 
 import io.omnipaxos.internal.jdbc.Pools;
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import io.omnipaxos.internal.prose.Sentences;
 import io.omnipaxos.spring.OmniPaxosStartupException;
 import io.omnipaxos.spring.StartupFault;
@@ -26,7 +27,6 @@ final class Schema {
     /** Has a property of its own, so the prefix does not apply. */
     private static final String FENCING_TABLE = "omnipaxos_fence";
 
-    private static final int MYSQL_READ_ONLY = 1290;
     private static final int MAX_LISTED = 5;
 
     private final Connection connection;
@@ -138,9 +138,7 @@ final class Schema {
     }
 
     private boolean isReadOnly(SQLException failure) throws SQLException {
-        return "25006".equals(failure.getSQLState())
-                || failure.getErrorCode() == MYSQL_READ_ONLY
-                || connection.isReadOnly();
+        return SqlErrors.isReadOnly(failure) || connection.isReadOnly();
     }
 
     /** A migration tool may have created the tables in its own schema, or with the default prefix. */

@@ -1,10 +1,13 @@
 package io.omnipaxos.internal.jdbc.log;
 
 import io.omnipaxos.internal.database.DatabaseException;
+import io.omnipaxos.internal.jdbc.AutoCommit;
 import io.omnipaxos.internal.jdbc.DirectSource;
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.jdbc.SideConnections;
+import io.omnipaxos.internal.jdbc.SpareConnections;
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,14 +36,13 @@ final class TicketConnections {
 
     private volatile @Nullable Route route;
     private volatile @Nullable Route verified;
-    private volatile boolean needsProxy;
 
     /** Work on a connection in auto-commit mode. */
     interface Work<T> {
         T run(Connection connection, ServerSidePrepare prepare) throws SQLException;
     }
 
-    /** @param pool null if it is not a known one */
+    /** @param pool null if it is not a known one, or its connections cannot be used without their proxy */
     private record Route(@Nullable DataSource pool, String url, ServerSidePrepare prepare) {}
 
     TicketConnections(DataSource dataSource, ReservedConnection reserved) {
@@ -55,13 +57,12 @@ final class TicketConnections {
             known = onReserved((connection, _) -> findRoute(connection), ServerSidePrepare.NONE);
             route = known;
         }
-        DataSource pool = needsProxy ? null : known.pool();
+        DataSource pool = known.pool();
         // A pool would refuse an interrupted thread.
         boolean interrupted = Thread.interrupted();
         try {
             if (pool != null) {
-                try (Connection spare =
-                        DirectSource.borrowSpare(pool, reserved.timeout().toMillis())) {
+                try (Connection spare = SpareConnections.borrow(pool, reserved.timeout())) {
                     if (spare != null) {
                         return run(spare, known, work);
                     }
@@ -77,7 +78,9 @@ final class TicketConnections {
             return onReserved(work, known.prepare());
         } catch (SQLException failure) {
             // A proxy around the pool may prepare its connections, for example with a role that has the permissions.
-            needsProxy |= String.valueOf(failure.getSQLState()).startsWith("42") && !Pools.isUnmodified(dataSource);
+            if (SqlErrors.isRefused(failure) && !Pools.isUnmodified(dataSource)) {
+                return withoutPool(known, work);
+            }
             route = null;
             throw new DatabaseException(
                     String.valueOf(failure.getMessage()).lines().findFirst().orElse(""), failure);
@@ -88,39 +91,30 @@ final class TicketConnections {
         }
     }
 
+    /** Later statements avoid the pool too, until one fails without it. */
+    private <T> T withoutPool(Route known, Work<T> work) {
+        route = new Route(null, known.url(), known.prepare());
+        return onReserved(work, known.prepare());
+    }
+
     /** Runs on a thread of the replica, on which a routing data source selects its default target. */
     private Route findRoute(Connection connection) throws SQLException {
         DataSource pool = DirectSource.of(dataSource) == null ? null : Pools.find(dataSource);
-        return new Route(pool, urlOf(connection), ServerSidePrepare.of(connection));
-    }
-
-    private static String urlOf(Connection connection) throws SQLException {
-        return String.valueOf(connection.getMetaData().getURL());
+        return new Route(pool, Pools.urlOf(connection), ServerSidePrepare.of(connection));
     }
 
     private <T> T run(Connection connection, Route known, Work<T> work) throws SQLException {
-        // Only once, because a driver may take long to compose its URL.
-        if (!known.equals(verified) && !urlOf(connection).equals(known.url())) {
-            needsProxy = true;
-            throw new SQLException("The pool behind the data source connects to another database");
+        if (!known.equals(verified) && !Pools.urlOf(connection).equals(known.url())) {
+            return withoutPool(known, work);
         }
         verified = known;
-        try (NetworkTimeout _ =
-                NetworkTimeout.limit(connection, (int) reserved.timeout().toSeconds())) {
-            boolean autoCommit = connection.getAutoCommit();
-            if (!autoCommit) {
-                connection.setAutoCommit(true);
-            }
-            try {
-                return work.run(connection, known.prepare());
-            } finally {
-                if (!autoCommit) {
-                    Pools.restoreAutoCommit(connection, false);
-                }
-            }
+        try (NetworkTimeout _ = NetworkTimeout.limit(
+                        connection, (int) reserved.timeout().toSeconds());
+                AutoCommit _ = AutoCommit.enable(connection)) {
+            return work.run(connection, known.prepare());
         } catch (SQLException | RuntimeException failure) {
             // It may have a transaction open, or lead to a former primary.
-            if (!DirectSource.evict(known.pool(), connection)) {
+            if (!SpareConnections.evict(known.pool(), connection)) {
                 BorrowedConnection.abort(connection);
             }
             throw failure;
@@ -131,6 +125,9 @@ final class TicketConnections {
         turn.lock();
         try {
             return reserved.run("SELECT 1", NO_VALUES, unused -> work.run(unused.getConnection(), prepare));
+        } catch (DatabaseException failure) {
+            route = null;
+            throw failure;
         } finally {
             turn.unlock();
         }

@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jdbc.log;
 
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -7,7 +8,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 import org.springframework.util.StringUtils;
@@ -24,14 +24,6 @@ record TicketSql(String text, List<Object> values) {
 
     /** MySQL ignores it, and ends the wait with the connection's timeout. */
     private static final String MARIADB_LOCK_WAIT = "/*M! SET STATEMENT innodb_lock_wait_timeout = 1 FOR */ ";
-
-    /** The SQL state or error code of each server. */
-    private static final Set<String> LOCK_TIMEOUTS = Set.of("55P03", "1205", "50200");
-
-    /** Deadlocks, and the serialization failures of MariaDB and H2. */
-    private static final Set<String> CONFLICTS = Set.of("40001", "40P01", "1020", "90131");
-
-    private static final String DUPLICATE_KEY = "23505";
 
     /** Reads the result of the last part. */
     interface Reader<T> {
@@ -74,11 +66,8 @@ record TicketSql(String text, List<Object> values) {
                 try {
                     return execute(sql, reader);
                 } catch (SQLException failure) {
-                    List<String> codes =
-                            List.of(String.valueOf(failure.getSQLState()), String.valueOf(failure.getErrorCode()));
-                    boolean isBlocked =
-                            codes.stream().anyMatch(LOCK_TIMEOUTS::contains) || codes.contains(DUPLICATE_KEY);
-                    if (!isBlocked && (attempt == MAX_ATTEMPTS || codes.stream().noneMatch(CONFLICTS::contains))) {
+                    boolean isBlocked = SqlErrors.isLockTimeout(failure) || SqlErrors.isDuplicateKey(failure);
+                    if (!isBlocked && (attempt == MAX_ATTEMPTS || !SqlErrors.hasLostRace(failure))) {
                         throw failure;
                     }
                     if (platform == Platform.POSTGRESQL) {
