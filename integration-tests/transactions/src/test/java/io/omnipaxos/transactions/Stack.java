@@ -78,10 +78,9 @@ record Stack(Work work, Access access, Pool pool, Threads threads, Product produ
                 || (access == Access.DELAYED_JPA_WITH_ROUTING && !work.isStrict());
     }
 
-    /** In database mode on PostgreSQL, the application's own commit verifies and releases a lock. */
+    /** In database mode, the application's own commit verifies and releases a lock. MariaDB's other locks use marks. */
     boolean usesDatabaseMode() {
-        return (work == Work.FENCED_LOCK || work.bean == Work.BareLock.class)
-                && product == Product.POSTGRESQL
+        return (work == Work.FENCED_LOCK || (work.bean == Work.BareLock.class && product == Product.POSTGRESQL))
                 && !access.routes();
     }
 

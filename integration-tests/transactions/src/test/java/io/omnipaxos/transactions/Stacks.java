@@ -20,6 +20,8 @@ final class Stacks {
             new Stack(Work.FENCED_JOB, Access.DELAYED_JPA_WITH_ROUTING, Pool.HIKARI, PLATFORM, MARIADB),
             new Stack(Work.FENCED_JOB, Access.JDBC_TEMPLATE, Pool.DRUID_WITH_WALL, PLATFORM, MARIADB),
             new Stack(Work.FENCED_LOCK, Access.JDBC_TEMPLATE, Pool.DRUID_WITH_WALL, PLATFORM, POSTGRESQL),
+            new Stack(Work.FENCED_LOCK, Access.JDBC_TEMPLATE, Pool.DBCP, PLATFORM, POSTGRESQL),
+            new Stack(Work.FENCED_LOCK, Access.JDBC_TEMPLATE, Pool.HIKARI_WITHOUT_AUTO_COMMIT, PLATFORM, MARIADB),
             new Stack(Work.FENCED_JOB, Access.JPA, Pool.DRUID_WITH_WALL, VIRTUAL, POSTGRESQL),
             new Stack(Work.BARE_JOINS_CALLER, Access.JPA, Pool.HIKARI, PLATFORM, POSTGRESQL),
             new Stack(Work.BARE_JOINS_CALLER, Access.JDBC_TEMPLATE, Pool.HIKARI, PLATFORM, MARIADB),

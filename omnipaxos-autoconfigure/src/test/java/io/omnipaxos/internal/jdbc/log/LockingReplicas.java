@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -45,6 +46,10 @@ final class LockingReplicas implements AutoCloseable {
     }
 
     Replica start(HikariDataSource pool, String... properties) {
+        return start(pool, UnaryOperator.identity(), properties);
+    }
+
+    Replica start(HikariDataSource pool, UnaryOperator<DataSource> proxy, String... properties) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         TestPropertyValues.of(
                         "omnipaxos.mode=database",
@@ -56,12 +61,10 @@ final class LockingReplicas implements AutoCloseable {
                         "url=" + url)
                 .and(properties)
                 .applyTo(context);
-        context.registerBean(HikariDataSource.class, () -> {
-            pool.setJdbcUrl(context.getEnvironment().getProperty("url"));
-            pool.setMaximumPoolSize(4);
-            pool.setMinimumIdle(1);
-            return pool;
-        });
+        pool.setJdbcUrl(context.getEnvironment().getProperty("url"));
+        pool.setMaximumPoolSize(4);
+        pool.setMinimumIdle(1);
+        context.registerBean(DataSource.class, () -> proxy.apply(pool));
         context.register(Application.class, OmniPaxosAutoConfiguration.class);
         context.refresh();
         Replica replica = new Replica(context, prefix);
