@@ -52,6 +52,11 @@ class RandomSessionsTest {
     }
 
     @Test
+    void aKeyIsNotKeptForARequestWhoseSessionEndedBeforeItsCallerGotIt() {
+        assertThat(SessionSimulation.run(83_121_821, 1, 1)).isPositive();
+    }
+
+    @Test
     void followersCatchUpInSmallMessagesWithALeaderThatKeepsLongerTimeouts() {
         assertThat(SessionSimulation.run(828_203_698, 1, 1)).isPositive();
     }

@@ -18,7 +18,7 @@ final class OrphanedKeys {
 
     private record Orphan(String key, long token, long keepUntilMillis) {}
 
-    /** Adds an acquisition that its holder has released. */
+    /** Adds an acquisition that its holder has released, or that its caller never got. */
     void add(String key, long token, long keepUntilMillis) {
         orphans.add(new Orphan(key, token, keepUntilMillis));
     }

@@ -281,7 +281,6 @@ final class Ticket extends Claim implements HeldTicket {
         } else if (waits()) {
             isNext = ahead.isEmpty() && leftovers.isEmpty();
             schedulePoll(holder != null ? holder.claim() : ahead.getFirst().claim(), ahead.size(), roundTripNanos);
-
         } else if (holder != null && tickets.isLeaving(holder) && call != null && call.mayRepeat()) {
             // The caller may have released it just before.
             setTimer(roundTripNanos + SLOW_POLL_NANOS / 2, this::sendRequest);

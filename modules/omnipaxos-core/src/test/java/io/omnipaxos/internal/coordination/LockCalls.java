@@ -273,17 +273,15 @@ final class LockCalls {
         }
     }
 
-    /** Without an operator, a process frees only its own acquisitions, after their release and their time. */
+    /** Without an operator, a process frees only its own acquisitions: after their release and their time, or if no caller got them. */
     void checkRevocation(RevokeLock revoke) {
-        run.check(
-                !forced.stream().allMatch(CompletableFuture::isDone)
-                        || calls.values().stream()
-                                .anyMatch(call -> call.lock != null
-                                        && call.lock.fencingToken() == revoke.token()
-                                        && run.now() >= call.releasedFrom
-                                        && (revoke.wallMillis() >= call.keepUntil || isRevoked(call.lock))),
-                "nobody asked for %s",
-                revoke);
+        boolean isDue = calls.values().stream()
+                .filter(call -> call.lock != null && call.lock.fencingToken() == revoke.token())
+                .findAny()
+                .map(call -> run.now() >= call.releasedFrom
+                        && (revoke.wallMillis() >= call.keepUntil || isRevoked(call.lock)))
+                .orElse(calls.containsKey(revoke.keepUntilMillis()));
+        run.check(isDue || !forced.stream().allMatch(CompletableFuture::isDone), "nobody asked for %s", revoke);
     }
 
     void closing(long session) {
