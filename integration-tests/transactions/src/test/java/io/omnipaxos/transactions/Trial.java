@@ -211,9 +211,15 @@ final class Trial {
         if (hasSucceeded) {
             require(stored.equals(ids), Violation.SUCCESS_WITHOUT_ALL_ROWS);
         } else {
-            boolean isUncertain = "Connection.commit".equals(fault.failedCall()) && stored.equals(ids);
+            boolean isUncertain = hasCommitFailed() && stored.equals(ids);
             require(stored.isEmpty() || isUncertain, Violation.FAILURE_WITH_ROWS);
         }
+    }
+
+    /** A connection that is lost in the statement that verifies and commits also fails the manager's own commit. */
+    private boolean hasCommitFailed() {
+        return "Connection.commit".equals(fault.failedCall())
+                || (fault.kind == Fault.Kind.LASTING && fault.callers().contains("JdbcRows.commitIf"));
     }
 
     private void require(boolean condition, Violation otherwise) {
