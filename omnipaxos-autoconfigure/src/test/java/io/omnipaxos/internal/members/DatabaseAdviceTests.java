@@ -182,7 +182,7 @@ class DatabaseAdviceTests extends AdviceScenarios {
     }
 
     private void deleteRows() {
-        Stream.of("cluster", "log", "session", "snapshot", "lock")
+        Stream.of("cluster", "log", "session", "snapshot", "ticket")
                 .forEach(table -> jdbc.update("DELETE FROM omnipaxos_" + table + " WHERE cluster_id = 'omnipaxos'"));
     }
 
