@@ -400,7 +400,7 @@ class FollowedAdviceTests extends AdviceScenarios {
 
         cause(1, "", "delete the cluster's rows from all its tables, and restore a backup");
         stopAll();
-        Stream.of("cluster", "log", "session", "snapshot", "lock")
+        Stream.of("cluster", "log", "session", "snapshot", "ticket")
                 .forEach(table -> jdbc.update("DELETE FROM omnipaxos_" + table));
         app(1).set("recovery.restore-from", backup).start("");
 

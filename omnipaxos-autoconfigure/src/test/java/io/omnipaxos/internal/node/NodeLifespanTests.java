@@ -2,7 +2,6 @@ package io.omnipaxos.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -49,6 +48,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.SpringProperties;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /** One node in each stage of its context. No bean here has a dependency on the node that Spring knows of. */
@@ -209,15 +209,25 @@ class NodeLifespanTests {
     @Test
     @Tag("long")
     void leavesALockTakenThatOutlastsTheShutdown(CapturedOutput output) throws InterruptedException {
-        refresh("database", "spring.lifecycle.timeout-per-shutdown-phase=300ms", "omnipaxos.lease.duration=60s");
+        refresh("database", "spring.lifecycle.timeout-per-shutdown-phase=300ms");
         FencedLock lock = locks().tryLock("held", Duration.ofSeconds(30)).orElseThrow();
+        JdbcTemplate jdbc = new JdbcTemplate(context.getBean(HikariDataSource.class));
+        String sessions = "SELECT session_id FROM omnipaxos_session";
 
         context.stop();
-        context.start();
 
         assertThat(output).contains("1 locks are still held");
         assertThat(lock.isHeld()).isFalse();
-        assertThatThrownBy(() -> locks().tryLock("held")).hasMessageContaining("have yet to expire");
+        assertThat(jdbc.queryForList("SELECT 1 FROM omnipaxos_ticket WHERE session_id <> 0"))
+                .hasSize(1);
+        long former = jdbc.queryForObject(sessions, Long.class);
+
+        context.start();
+
+        try (FencedLock next = locks().tryLock("held", Duration.ofSeconds(30)).orElseThrow()) {
+            assertThat(jdbc.queryForList(sessions, Long.class)).doesNotContain(former);
+            assertThat(next.fencingToken()).isGreaterThan(lock.fencingToken());
+        }
     }
 
     @Test
