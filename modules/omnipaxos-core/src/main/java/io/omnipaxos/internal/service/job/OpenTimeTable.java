@@ -16,13 +16,9 @@ import io.omnipaxos.service.job.RunRecord.Claim;
 import io.omnipaxos.service.job.RunRecord.Outcome;
 import io.omnipaxos.service.job.RunRecord.Trigger;
 import io.omnipaxos.service.job.ScheduleRecord;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -50,10 +46,7 @@ final class OpenTimeTable {
     static final int MAX_RANGES_OF_KEY = 10;
 
     private final JobService.Schedules schedules;
-    private final SortedMap<String, OpenTimes> byName = new ConcurrentSkipListMap<>();
-
-    /** The same times. Each command of a run reads them, and a search among thousands of keys is slow. */
-    private final Map<String, OpenTimes> hashed = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final NameIndex<OpenTimes> byName = new NameIndex<>();
 
     private volatile long completeFrom;
 
@@ -63,16 +56,16 @@ final class OpenTimeTable {
     }
 
     OpenTimes get(String name) {
-        return hashed.getOrDefault(name, OpenTimes.NONE);
+        return Objects.requireNonNullElse(byName.get(name), OpenTimes.NONE);
     }
 
     SortedMap<String, OpenTimes> view() {
-        return byName;
+        return byName.sorted();
     }
 
     /** The digit 0 follows the slash. */
     SortedMap<String, OpenTimes> ofKeys(String job) {
-        return byName.subMap(KeyNames.jobName(job, ""), job + "0");
+        return byName.sorted().subMap(KeyNames.jobName(job, ""), job + "0");
     }
 
     boolean has(String name, long time, JobRecord record) {
@@ -87,12 +80,8 @@ final class OpenTimeTable {
     void put(String name, OpenTimes times) {
         if (times.equals(OpenTimes.NONE)) {
             byName.remove(name);
-            hashed.remove(name);
         } else {
-            String shared = name.intern();
-            OpenTimes kept = times.limit(KeyNames.isKey(name) ? MAX_RANGES_OF_KEY : MAX_RANGES);
-            hashed.put(shared, kept);
-            byName.put(shared, kept);
+            byName.put(name, times.limit(KeyNames.isKey(name) ? MAX_RANGES_OF_KEY : MAX_RANGES));
         }
     }
 

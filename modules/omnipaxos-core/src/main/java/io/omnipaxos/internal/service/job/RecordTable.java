@@ -9,7 +9,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +16,6 @@ import java.util.SortedMap;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +28,7 @@ final class RecordTable {
     /** A power of two, and more than the keys that a node starts at once. */
     private static final int CACHED = 512;
 
-    private final SortedMap<String, Cell> sorted = new ConcurrentSkipListMap<>();
-
-    /** The same records. Each step of a job reads its record, and a search among thousands of keys would be most of its cost. */
-    private final Map<String, Cell> byName = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final NameIndex<Cell> byName = new NameIndex<>();
 
     /** The records that were used last, by the hash of their name. */
     private final AtomicReferenceArray<@Nullable Unpacked> cache = new AtomicReferenceArray<>(CACHED);
@@ -80,7 +75,6 @@ final class RecordTable {
     /** An empty record is removed. */
     void put(String name, JobRecord record) {
         if (record.isEmpty()) {
-            sorted.remove(name);
             byName.remove(name);
             return;
         }
@@ -90,11 +84,7 @@ final class RecordTable {
             cell.record = stored;
             return;
         }
-        // The scheduler keeps the name of each key too.
-        String shared = name.intern();
-        Cell added = new Cell(stored);
-        byName.put(shared, added);
-        sorted.put(shared, added);
+        byName.put(name, new Cell(stored));
     }
 
     private PackedRecord pack(String name, JobRecord record, @Nullable Cell former) {
@@ -117,12 +107,12 @@ final class RecordTable {
 
     /** Returns a live view, which unpacks a record when its value is read. A scan does not displace the cached records. */
     SortedMap<String, JobRecord> view() {
-        return Collections.unmodifiableSortedMap(new View(sorted));
+        return Collections.unmodifiableSortedMap(new View(byName.sorted()));
     }
 
     /** As {@link #view}, but of the records as they are now. */
     SortedMap<String, JobRecord> copy() {
-        SortedMap<String, Cell> copy = new TreeMap<>(sorted);
+        SortedMap<String, Cell> copy = new TreeMap<>(byName.sorted());
         copy.replaceAll((name, cell) -> new Cell(cell.record));
         return new View(copy);
     }
