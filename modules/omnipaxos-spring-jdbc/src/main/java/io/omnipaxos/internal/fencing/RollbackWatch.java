@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.jdbc.NetworkTimeout;
+import io.omnipaxos.internal.jdbc.SqlErrors;
 import java.sql.BatchUpdateException;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -24,7 +25,6 @@ final class RollbackWatch {
 
     private static final String SAVEPOINT = "omnipaxos_run";
     private static final int NO_SUCH_SAVEPOINT = 1305;
-    private static final int LOCK_WAIT_TIMEOUT = 1205;
 
     /** These end a transaction too, without the SQL state of a deadlock: a changed snapshot, a failed commit and a full lock table. */
     private static final Set<Integer> OTHER_ROLLBACKS = Set.of(1020, 1180, 1206);
@@ -65,7 +65,7 @@ final class RollbackWatch {
 
     private void note(SQLException failure, Object source) {
         // MySQL's driver gives a lock timeout the SQL state of a deadlock.
-        if (failure.getErrorCode() == LOCK_WAIT_TIMEOUT) {
+        if (SqlErrors.isLockTimeout(failure)) {
             sawLockTimeout = true;
         } else if (String.valueOf(failure.getSQLState()).startsWith("40")
                 || OTHER_ROLLBACKS.contains(failure.getErrorCode())) {
