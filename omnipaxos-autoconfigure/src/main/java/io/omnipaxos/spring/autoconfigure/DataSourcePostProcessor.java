@@ -1,7 +1,7 @@
 package io.omnipaxos.spring.autoconfigure;
 
 import io.omnipaxos.internal.fencing.DataSourceProxies;
-import io.omnipaxos.internal.fencing.Fencing;
+import io.omnipaxos.internal.fencing.Grant;
 import io.omnipaxos.internal.jdbc.Pools;
 import io.omnipaxos.internal.node.NeverLeader;
 import java.util.stream.Stream;
@@ -55,7 +55,7 @@ final class DataSourcePostProcessor
     @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (event.getApplicationContext().getAutowireCapableBeanFactory() == beans
-                && Fencing.isInUse()
+                && Grant.mayBeBound()
                 && canHaveTokens.obtain()) {
             DataSourceProxies.warnOfMissing(beans);
         }

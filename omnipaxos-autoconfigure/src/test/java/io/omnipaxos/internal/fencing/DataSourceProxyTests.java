@@ -79,7 +79,7 @@ class DataSourceProxyTests {
         replica.withBean(type, () -> pool(type)).run(context -> {
             T pool = context.getBean(type);
             try (Connection connection = pool.getConnection()) {
-                assertThat(FencedConnection.behind(connection)).isNull();
+                assertThat(StatementObserver.behind(connection)).isNull();
             }
             assertFences(context, new JdbcTemplate(pool));
         });
@@ -279,7 +279,7 @@ class DataSourceProxyTests {
 
     private static Connection connectionOf(ApplicationContext context) {
         try (Connection connection = context.getBean(DataSource.class).getConnection()) {
-            assertThat(FencedConnection.behind(connection)).isNotNull();
+            assertThat(StatementObserver.behind(connection)).isNotNull();
             return connection;
         } catch (SQLException failure) {
             throw new IllegalStateException(failure);

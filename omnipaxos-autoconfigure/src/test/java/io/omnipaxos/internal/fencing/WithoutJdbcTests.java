@@ -3,6 +3,7 @@ package io.omnipaxos.internal.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.omnipaxos.internal.jdbc.SpringJdbc;
 import io.omnipaxos.spring.FakeLeadership;
 import io.omnipaxos.spring.autoconfigure.OmniPaxosAutoConfiguration;
 import java.io.File;
@@ -50,7 +51,7 @@ class WithoutJdbcTests {
 
         @Override
         public Throwable call() {
-            assertThat(Fencing.JDBC_PRESENT).isFalse();
+            assertThat(SpringJdbc.IS_PRESENT).isFalse();
             FakeLeadership leadership = new FakeLeadership().lead(1);
             try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
                 TestPropertyValues.of("omnipaxos.enabled=false").applyTo(context);

@@ -5,6 +5,7 @@ import io.omnipaxos.internal.grant.SessionBound;
 import io.omnipaxos.internal.service.session.LockTable;
 import io.omnipaxos.internal.service.session.SessionCommand;
 import io.omnipaxos.leadership.Admission;
+import io.omnipaxos.leadership.Fence;
 import io.omnipaxos.leadership.LeaseState;
 import io.omnipaxos.lock.FencedLock;
 import io.omnipaxos.node.AppendException;
@@ -241,7 +242,7 @@ abstract class Claim implements FencedLock, SessionBound {
 
     @Override
     public Admission.Scope bind() {
-        return locks.fences.bind(this);
+        return locks.fences.bind(new Fence(Fence.Kind.LOCK, key(), fencingToken()), this::assignmentForCommand);
     }
 
     @Override

@@ -28,12 +28,8 @@ final class Fences {
         });
     }
 
-    Admission.Scope bind(Claim lock) {
-        return bind(new Fence(Fence.Kind.LOCK, lock.key(), lock.fencingToken()), lock::assignmentForCommand);
-    }
-
     /** @param assignment is asked before each command, and returns the number under which the log knows the grant */
-    private Admission.Scope bind(Fence fence, LongSupplier assignment) {
+    Admission.Scope bind(Fence fence, LongSupplier assignment) {
         Bound bound = new Bound(this, fence, assignment, new AtomicBoolean());
         Admission.Scope scope =
                 fence.kind() == Fence.Kind.LOCK ? Nesting.enterLock(bound, fence.name()) : Nesting.enter(bound);

@@ -53,7 +53,7 @@ final class Locks implements FencedLocks, Orphans {
     final OrphanedKeys orphans = new OrphanedKeys();
     final LogLocks log = new LogLocks(this);
 
-    private final Coordinator coordinator;
+    private final SessionSource source;
     private final CoordinationSettings settings;
 
     private final Map<LockTable.Request, Claim> claims = new LinkedHashMap<>();
@@ -133,8 +133,8 @@ final class Locks implements FencedLocks, Orphans {
         }
     }
 
-    Locks(Coordinator coordinator, CoordinationSettings settings, LockLimit limit, Object monitor, Fences fences) {
-        this.coordinator = coordinator;
+    Locks(SessionSource source, CoordinationSettings settings, LockLimit limit, Object monitor, Fences fences) {
+        this.source = source;
         this.settings = settings;
         this.limit = limit;
         this.monitor = monitor;
@@ -167,7 +167,7 @@ final class Locks implements FencedLocks, Orphans {
     }
 
     LockTable table() {
-        return coordinator.table().locks();
+        return source.table().locks();
     }
 
     int held() {
@@ -180,7 +180,7 @@ final class Locks implements FencedLocks, Orphans {
 
     /** Returns whether a lock is being requested, held or released. Nobody waits for the releases of a suspended session. */
     boolean isInUse() {
-        SessionLease session = coordinator.session();
+        SessionLease session = source.session();
         return calls > 0 || held > 0 || (!claims.isEmpty() && session != null && session.held() != null);
     }
 
@@ -223,7 +223,7 @@ final class Locks implements FencedLocks, Orphans {
             Call call = new Call(current, key, nanos(timeout), millis(keepUntil), thread);
             calls++;
             limit.reserve(key);
-            coordinator.activate();
+            source.activate();
             send(call);
             var _ = call.result.whenComplete((lock, failure) -> {
                 // The caller can cancel the future, or complete it on a timeout of its own.
@@ -270,11 +270,11 @@ final class Locks implements FencedLocks, Orphans {
 
     @Nullable
     SessionLease session() {
-        return coordinator.session();
+        return source.session();
     }
 
     Set<Long> openSessions() {
-        return coordinator.table().sessions().keySet();
+        return source.table().sessions().keySet();
     }
 
     private @Nullable String exceededLimit(Attachment current, String key) {
@@ -291,13 +291,13 @@ final class Locks implements FencedLocks, Orphans {
             call.claim.acquire(call);
             return;
         }
-        SessionLease session = coordinator.session();
+        SessionLease session = source.session();
         LockProtocol protocol = call.hasPassedOver ? protocol() : protocolOf(call.key);
         if (protocol == null) {
             end(call, unavailable(call.key, NO_TABLE, null));
         } else if (session == null || !protocol.prepare(session)) {
             unsent.add(call);
-            coordinator.openSession();
+            source.openSession();
         } else {
             call.protocol = protocol;
             call.claim = add(protocol.newClaim(session, newRequest(session), call.key));
@@ -428,7 +428,7 @@ final class Locks implements FencedLocks, Orphans {
     }
 
     void allChanged() {
-        SessionLease session = coordinator.session();
+        SessionLease session = source.session();
         if (session != null) {
             List.copyOf(claims.values()).forEach(Claim::reconcile);
             table().heldBy(session.id()).forEach((request, key) -> log.changed(key, request));
@@ -463,7 +463,7 @@ final class Locks implements FencedLocks, Orphans {
             if (call.mayRepeat()) {
                 send(call);
             } else {
-                String reason = call.lastFailure != null ? call.lastFailure.getMessage() : coordinator.problem();
+                String reason = call.lastFailure != null ? call.lastFailure.getMessage() : source.problem();
                 end(
                         call,
                         unavailable(

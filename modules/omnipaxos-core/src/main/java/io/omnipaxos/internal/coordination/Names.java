@@ -51,7 +51,7 @@ final class Names {
     /** The internal names that have a local leadership. */
     final Set<NamedLeadership> awake = new LinkedHashSet<>();
 
-    private final Coordinator coordinator;
+    private final SessionSource source;
     private final Rebalancer rebalancer;
     private final Map<String, NamedLeadership> ordinary = new ConcurrentSkipListMap<>();
     private final Map<String, NamedLeadership> internal = new ConcurrentHashMap<>();
@@ -79,8 +79,8 @@ final class Names {
     /** Whether a command has failed since the last tick. */
     private boolean failed;
 
-    Names(Coordinator coordinator, CoordinationSettings settings, Object monitor, Fences fences) {
-        this.coordinator = coordinator;
+    Names(SessionSource source, CoordinationSettings settings, Object monitor, Fences fences) {
+        this.source = source;
         this.monitor = monitor;
         this.fences = fences;
         this.candidacies = new Candidacies(settings.placements());
@@ -115,11 +115,11 @@ final class Names {
 
     @Nullable
     SessionLease session() {
-        return coordinator.session();
+        return source.session();
     }
 
     NameTable table() {
-        return coordinator.table().names();
+        return source.table().names();
     }
 
     // Declarations
@@ -200,8 +200,7 @@ final class Names {
     }
 
     long pidOf(long session) {
-        return Objects.requireNonNull(coordinator.table().sessions().get(session))
-                .pid();
+        return Objects.requireNonNull(source.table().sessions().get(session)).pid();
     }
 
     /** @param pid the wanted successor, or 0 for any */
@@ -377,7 +376,7 @@ final class Names {
         Attachment current = attachment;
         if (current != null && !scheduled) {
             scheduled = true;
-            coordinator.activate();
+            source.activate();
             current.post(() -> {
                 scheduled = false;
                 reconcile(current);
@@ -401,11 +400,11 @@ final class Names {
         }
         boolean opening = session == null && wanted > 0;
         if (opening) {
-            coordinator.openSession();
+            source.openSession();
         } else if (session != null && !sending && !failed && !unsent.isEmpty()) {
             send(current, session);
         }
-        boolean busy = opening ? coordinator.problem() == null : !failed && (sending || !unsent.isEmpty());
+        boolean busy = opening ? source.problem() == null : !failed && (sending || !unsent.isEmpty());
         if (!waiting.isEmpty() && !busy && changed.isEmpty()) {
             completeWaiting(current);
         }
@@ -495,7 +494,7 @@ final class Names {
             reconcile(current);
         }
         if (session != null && session.held() != null && !sending) {
-            rebalancer.tick(coordinator.table(), session.id(), current.host.nanos());
+            rebalancer.tick(source.table(), session.id(), current.host.nanos());
         }
         assess();
         long interval = DISK_PROBE_INTERVAL * current.node.electionTimeout().toNanos();

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.call.TokenFencing;
+import io.omnipaxos.internal.jdbc.SpringJdbc;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 
@@ -21,7 +22,7 @@ final class BoundGrant implements TokenFencing {
 
     @Override
     public Admission.Scope bind() {
-        if (Fencing.JDBC_PRESENT && !grant.isReleased()) {
+        if (SpringJdbc.IS_PRESENT && !grant.isReleased()) {
             FencedCall.join(grant, ManagerListener.current(), grant.resource.toString());
         }
         Admission.Scope own = key.bind(grant);

@@ -25,7 +25,7 @@ final class FencedHandler implements HandlerFencing {
     private final TransactionManagers managers;
 
     /** Those in which this node has raised a row of the job. */
-    private final Set<FencedDatabase> databases = ConcurrentHashMap.newKeySet();
+    private final Set<Grant.Database> databases = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable PlatformTransactionManager manager;
 

@@ -48,7 +48,7 @@ final class FencedObjects {
         if (name.equals("equals")) {
             return first == self;
         }
-        if (first == FencedConnection.class) {
+        if (first == StatementObserver.class) {
             return name.equals("unwrap") ? fenced : true;
         }
         Continuation call = () -> call(target, method, arguments);
@@ -117,9 +117,7 @@ final class FencedObjects {
             }
             Continuation call = () -> call(statement, method, arguments);
             Object result = name.startsWith("execute") ? execute(name, sql, call) : call.proceed();
-            return result instanceof ResultSet rows && !FencedDataSource.isBypassed()
-                    ? child(rows, ResultSet.class, self)
-                    : result;
+            return result instanceof ResultSet rows && !Bypass.isActive() ? child(rows, ResultSet.class, self) : result;
         }
 
         private @Nullable Object execute(String name, String sql, Continuation call) throws Throwable {
@@ -148,7 +146,7 @@ final class FencedObjects {
         try {
             return callee instanceof ResultSet
                     ? method.invoke(callee, arguments)
-                    : FencedDataSource.proceedBypassing(() -> method.invoke(callee, arguments));
+                    : Bypass.proceed(() -> method.invoke(callee, arguments));
         } catch (InvocationTargetException thrown) {
             throw thrown.getTargetException();
         }

@@ -1,6 +1,7 @@
 package io.omnipaxos.internal.fencing;
 
 import io.omnipaxos.internal.jdbc.AbortedTransactions;
+import io.omnipaxos.internal.jdbc.SpringJdbc;
 import io.omnipaxos.internal.transaction.CommitChecks;
 import io.omnipaxos.internal.transaction.CurrentTransaction;
 import io.omnipaxos.lock.FencedLock;
@@ -17,7 +18,7 @@ final class JdbcCommitChecks implements CommitChecks {
 
     @Override
     public void failSilentRollback(String work) {
-        if (Fencing.JDBC_PRESENT) {
+        if (SpringJdbc.IS_PRESENT) {
             CurrentTransaction.beforeCommit(() -> ThreadTransactions.rollBackOnFailure(
                     () -> AbortedTransactions.check(work, ThreadTransactions::isUnconnected)));
         }

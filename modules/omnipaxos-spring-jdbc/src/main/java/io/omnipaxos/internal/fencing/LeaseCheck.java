@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.SpringJdbc;
 import io.omnipaxos.internal.transaction.Listeners;
 import io.omnipaxos.internal.transaction.OwnCallback;
 import org.springframework.transaction.ReactiveTransactionManager;
@@ -12,7 +13,7 @@ record LeaseCheck(boolean mayWait) implements TransactionExecutionListener, OwnC
     static void addTo(Object bean) {
         Listeners.ensure(bean, LeaseCheck.class, manager -> {
             boolean isReactive = manager instanceof ReactiveTransactionManager;
-            return isReactive || !Fencing.JDBC_PRESENT ? new LeaseCheck(!isReactive) : null;
+            return isReactive || !SpringJdbc.IS_PRESENT ? new LeaseCheck(!isReactive) : null;
         });
     }
 

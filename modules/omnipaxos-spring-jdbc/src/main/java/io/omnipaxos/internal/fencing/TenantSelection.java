@@ -12,6 +12,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.TransactionManager;
 
 /** Finds out whether a transaction is bound to the tenant of its thread when it begins. */
@@ -29,7 +31,7 @@ final class TenantSelection {
 
     /** Whether any existing data source or transaction manager selects a tenant. Creates no bean. */
     static boolean isInUse(ConfigurableListableBeanFactory beans) {
-        return singletons(beans, DataSource.class).anyMatch(TransactionManagers::isRouting)
+        return singletons(beans, DataSource.class).anyMatch(TenantSelection::isRouting)
                 || singletons(beans, TransactionManager.class).anyMatch(TenantSelection::hasHibernateTenants);
     }
 
@@ -42,7 +44,7 @@ final class TenantSelection {
 
     /** For a keyed job, whose handler selects a tenant too late. Returns a fault if the selection is certain, and warns if a proxy could make one. */
     static List<StartupFault> check(String job, Object manager, DataSource dataSource) {
-        boolean isRouting = TransactionManagers.isRouting(dataSource);
+        boolean isRouting = isRouting(dataSource);
         if (isRouting || hasHibernateTenants(manager)) {
             return List.of(new StartupFault(
                     "The keyed job " + job + " is transactional, so "
@@ -87,5 +89,11 @@ final class TenantSelection {
             }
         }
         return Map.of();
+    }
+
+    static boolean isRouting(@Nullable DataSource dataSource) {
+        return dataSource instanceof AbstractRoutingDataSource
+                || (dataSource instanceof DelegatingDataSource delegating
+                        && isRouting(delegating.getTargetDataSource()));
     }
 }

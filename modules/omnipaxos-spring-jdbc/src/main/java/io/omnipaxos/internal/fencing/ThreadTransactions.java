@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.fencing;
 
+import io.omnipaxos.internal.jdbc.SpringJdbc;
 import java.util.List;
 import org.springframework.transaction.TransactionException;
 
@@ -30,6 +31,6 @@ public final class ThreadTransactions {
     }
 
     static List<FencedTransaction> open() {
-        return Fencing.JDBC_PRESENT ? ManagerListener.open() : List.of();
+        return SpringJdbc.IS_PRESENT ? ManagerListener.open() : List.of();
     }
 }

@@ -1,21 +1,18 @@
 package io.omnipaxos.internal.locks;
 
+import io.omnipaxos.internal.jdbc.SpringJdbc;
 import io.omnipaxos.internal.once.RunOnceRunner;
 import io.omnipaxos.internal.transaction.PersistenceContexts;
 import io.omnipaxos.internal.transaction.ReadChecks;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** What a thread has read before it requests a lock, and would read again without the previous holder's changes. Confined to that thread. */
 final class EarlierReads {
 
     static final String LOCK_FIRST = "Load the entities under the lock: set spring.jpa.open-in-view=false, and acquire"
             + " the lock before the transaction reads";
-
-    private static final boolean JDBC_PRESENT = ClassUtils.isPresent(
-            "org.springframework.jdbc.datasource.ConnectionHolder", EarlierReads.class.getClassLoader());
 
     private static final String RUN_ONCE = RunOnceRunner.lockKey("");
 
@@ -28,7 +25,7 @@ final class EarlierReads {
         // Run-once work does not continue the work of a previous holder, and its record is in the log.
         if (!key.startsWith(RUN_ONCE)) {
             staleContexts.addAll(PersistenceContexts.withEntities());
-            staleConnections.addAll(JDBC_PRESENT ? Snapshots.ofThread() : List.of());
+            staleConnections.addAll(SpringJdbc.IS_PRESENT ? Snapshots.ofThread() : List.of());
         }
     }
 

@@ -3,7 +3,6 @@ package io.omnipaxos.internal.guard;
 import io.omnipaxos.leadership.Admission;
 import io.omnipaxos.leadership.WorkContext;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param calls the outermost first
  * @param ofCoroutine whether a coroutine has bound it to the thread on which it runs at the moment
  */
-record CallChain(List<ExclusiveCall> calls, boolean ofCoroutine) {
+record CallChain(List<CallChain.Link> calls, boolean ofCoroutine) {
 
     static final CallChain EMPTY = new CallChain(List.of());
 
@@ -23,7 +22,16 @@ record CallChain(List<ExclusiveCall> calls, boolean ofCoroutine) {
     /** Takes the chain of a reactive call to the threads of its operators. */
     private static final WorkContext.Key<CallChain> OF_OPERATORS = new WorkContext.Key<>();
 
-    CallChain(List<ExclusiveCall> calls) {
+    /** An exclusive call. */
+    interface Link {
+
+        boolean hasEnded();
+
+        @Nullable
+        RunningSteps steps();
+    }
+
+    CallChain(List<Link> calls) {
         this(calls, false);
     }
 
@@ -52,16 +60,6 @@ record CallChain(List<ExclusiveCall> calls, boolean ofCoroutine) {
         }
         return new CallChain(
                 Stream.concat(calls.stream(), inner.calls.stream()).distinct().toList());
-    }
-
-    @Nullable
-    ExclusiveCall innermost(Predicate<ExclusiveCall> filter) {
-        for (ExclusiveCall call : calls.reversed()) {
-            if (!call.hasEnded() && filter.test(call)) {
-                return call;
-            }
-        }
-        return null;
     }
 
     /** Replaces the chain of the calling thread until that thread closes the scope. */

@@ -58,43 +58,8 @@ final class ReactiveCall {
         };
     }
 
-    /** Fails the result of an exclusive method if its lock is lost when it is subscribed to, or when it completes. */
-    static @Nullable Object verified(@Nullable Object result, ExclusiveMethod method) {
-        if (method.execution() == Execution.FLOW) {
-            return Coroutines.transform(result, work -> verifiedFlux(work, method));
-        }
-        if (!(result instanceof Publisher<?> publisher)) {
-            return result;
-        }
-        Flux<Object> verified = verifiedFlux(publisher, method);
-        return result instanceof Mono ? verified.singleOrEmpty() : verified;
-    }
-
-    private static Flux<Object> verifiedFlux(Publisher<?> publisher, ExclusiveMethod method) {
-        return Flux.deferContextual(subscriber -> {
-            ExclusiveCall call = chainOf(subscriber).innermost(each -> each.isOf(method));
-            if (call == null) {
-                return Flux.<Object>from(publisher);
-            }
-            Flux<Object> attempt = Flux.<Object>from(publisher)
-                    .onErrorResume(failure -> whenDecided(call, () -> {
-                        call.beginCommit();
-                        return Mono.error(call.failureOf(failure));
-                    }))
-                    .concatWith(whenDecided(call, () -> {
-                        call.beginCommit();
-                        return Mono.fromRunnable(call::verifyResult);
-                    }));
-            call.forgetResult();
-            return whenDecided(call, () -> {
-                call.beginAttempt();
-                return attempt;
-            });
-        });
-    }
-
     /** Defers a step that would block while the call's lock is suspended. */
-    private static Flux<Object> whenDecided(GuardedCall call, Supplier<Publisher<Object>> step) {
+    static Flux<Object> whenDecided(GuardedCall call, Supplier<Publisher<Object>> step) {
         return Flux.defer(() -> {
             CompletableFuture<?> decision = call.decision();
             return decision.isDone()
@@ -103,7 +68,7 @@ final class ReactiveCall {
         });
     }
 
-    private static CallChain chainOf(ContextView subscriber) {
+    static CallChain chainOf(ContextView subscriber) {
         return subscriber.<CallChain>getOrEmpty(CallChain.class).orElse(CallChain.EMPTY);
     }
 

@@ -28,7 +28,7 @@ final class ReactorSteps extends FluxOperator<Object, Object> {
     /** Leaves the task as it is outside such calls. A periodic task counts only during each run. */
     private static Runnable scheduled(Runnable task) {
         Runnable reported = task;
-        for (ExclusiveCall call : CallChain.current().calls()) {
+        for (CallChain.Link call : CallChain.current().calls()) {
             RunningSteps steps = call.steps();
             if (steps != null && !call.hasEnded()) {
                 Runnable inner = reported;

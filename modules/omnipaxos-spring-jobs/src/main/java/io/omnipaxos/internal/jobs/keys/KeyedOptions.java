@@ -1,12 +1,11 @@
 package io.omnipaxos.internal.jobs.keys;
 
 import io.omnipaxos.internal.service.job.Retries;
-import io.omnipaxos.spring.scheduling.KeyedJobOptions;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The values of a {@link KeyedJobOptions}. */
+/** The values of a {@code KeyedJobOptions}. */
 public record KeyedOptions(
         int concurrency,
         Duration refreshInterval,

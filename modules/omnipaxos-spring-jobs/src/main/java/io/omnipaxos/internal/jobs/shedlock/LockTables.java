@@ -1,5 +1,6 @@
 package io.omnipaxos.internal.jobs.shedlock;
 
+import io.omnipaxos.internal.jdbc.SpringJdbc;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -20,15 +21,11 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.springframework.util.ClassUtils;
 
 /** Finds the {@link LockTable} of each provider bean, once. Thread-safe. */
 final class LockTables {
 
     private static final String PROVIDER_TO_USE = "net.javacrumbs.shedlock.spring.annotation.LockProviderToUse";
-
-    private static final boolean JDBC_PRESENT = ClassUtils.isPresent(
-            "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy", LockTables.class.getClassLoader());
 
     private final ConfigurableListableBeanFactory beans;
     private final Map<String, Optional<LockTable>> tables = new ConcurrentHashMap<>();
@@ -79,7 +76,7 @@ final class LockTables {
     }
 
     private static DataSource outsideTransactions(DataSource source) {
-        return JDBC_PRESENT && source instanceof TransactionAwareDataSourceProxy proxy
+        return SpringJdbc.IS_PRESENT && source instanceof TransactionAwareDataSourceProxy proxy
                 ? Objects.requireNonNull(proxy.getTargetDataSource())
                 : source;
     }
